@@ -19,13 +19,13 @@ public interface BatchCipher {
      * @param context the additional authenticated data. It is not stored in the output, and decryption needs the same
      *     bytes.
      */
-    void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at);
+    void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at);
 
     /**
-     * Decrypts the output of {@link #seal} into {@code target}, which must be a different array.
+     * Decrypts the output of {@link #encrypt} into {@code target}, which must be a different array.
      *
      * @throws GeneralSecurityException if the key or the context is wrong, or the ciphertext was modified
      */
-    void open(byte[] context, byte[] source, int from, int length, byte[] target, int at)
+    void decrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at)
             throws GeneralSecurityException;
 }

@@ -100,9 +100,9 @@ public enum Compression {
         byte[] bytes = source.array();
         int from = source.arrayOffset() + source.position();
         int length = source.remaining();
-        long restored;
+        long decompressed;
         try {
-            restored = switch (this) {
+            decompressed = switch (this) {
                 case NONE -> throw new IllegalStateException("NONE does not compress");
                 case LZ4 -> Lz4.FACTORY.safeDecompressor().decompress(bytes, from, length, target, 0, uncompressedSize);
                 case ZSTD -> Zstd.decompressByteArray(target, 0, uncompressedSize, bytes, from, length);
@@ -111,9 +111,9 @@ public enum Compression {
             throw new InvalidBatchException("records cannot be decompressed from %s to %d bytes: %s"
                     .formatted(this, uncompressedSize, e.getMessage()));
         }
-        if (restored != uncompressedSize) {
+        if (decompressed != uncompressedSize) {
             throw new InvalidBatchException("uncompressed_size: expected %d, found %d bytes in the records"
-                    .formatted(uncompressedSize, restored));
+                    .formatted(uncompressedSize, decompressed));
         }
     }
 

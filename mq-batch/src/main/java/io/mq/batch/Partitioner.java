@@ -27,7 +27,7 @@ public final class Partitioner {
     }
 
     /** Returns the shard whose leader is the coordinator of the named consumer group. */
-    public static int homeOf(String name, int shards) {
+    public static int coordinatorShardOf(String name, int shards) {
         return (murmur2(StandardCharsets.UTF_8.encode(name)) & Integer.MAX_VALUE) % shards;
     }
 

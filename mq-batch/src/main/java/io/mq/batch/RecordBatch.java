@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * <tr><td>24</td><td>21 + 8</td><td>4 append_time: milliseconds since 1970; stamped</td></tr>
  * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: stamped. A producer may send {@link #NO_TTL} here</td></tr>
  * <tr><td>38</td><td>35 + 4</td><td>6 count: the number of records, at least 1</td></tr>
- * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks a {@link SealedBatch}, and the
+ * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks a {@link EncryptedBatch}, and the
  * other bits are 0</td></tr>
  * <tr><td>48</td><td>45 + 4</td><td>8 uncompressed_size: the size of the records region before compression</td></tr>
  * <tr><td>53</td><td>49 + 8</td><td>9 producer_id: 0 if the producer is not idempotent</td></tr>
@@ -74,8 +74,8 @@ public final class RecordBatch {
      */
     static final int NO_TTL = 'N' | 'T' << 8 | 'T' << 16 | 'L' << 24;
 
-    /** The attribute bit that marks an encrypted batch; see {@link SealedBatch}. */
-    static final int SEALED = 1 << 3;
+    /** The attribute bit that marks an encrypted batch; see {@link EncryptedBatch}. */
+    static final int ENCRYPTED = 1 << 3;
 
     /** An empty header that contains only the protobuf tags. */
     private static final byte[] TEMPLATE = template();
@@ -140,7 +140,7 @@ public final class RecordBatch {
 
     /**
      * Creates a batch from the fields that {@link BatchParser} read from a producer. The caller validates the batch
-     * with {@link #requireSound}.
+     * with {@link #requireValid}.
      */
     static RecordBatch received(
             byte[] bytes,
@@ -209,11 +209,11 @@ public final class RecordBatch {
     }
 
     /**
-     * Returns whether the records are encrypted, and must be {@linkplain SealedBatch#open decrypted} before they are
+     * Returns whether the records are encrypted, and must be {@linkplain EncryptedBatch#decrypt decrypted} before they are
      * read.
      */
-    public boolean isSealed() {
-        return (bytes.getInt(ATTRIBUTES_AT) & SEALED) != 0;
+    public boolean isEncrypted() {
+        return (bytes.getInt(ATTRIBUTES_AT) & ENCRYPTED) != 0;
     }
 
     public Compression compression() {
@@ -307,7 +307,7 @@ public final class RecordBatch {
      *     because the server does not validate compressed records by default.
      */
     public List<ByteBuffer> records() {
-        if (isSealed()) {
+        if (isEncrypted()) {
             throw new IllegalStateException(
                     "the batch at offset %d must be decrypted before it is read".formatted(baseOffset()));
         }
@@ -321,14 +321,14 @@ public final class RecordBatch {
 
     /**
      * Validates a batch received from a producer, before it is stamped. Compressed records are not decompressed;
-     * {@link #requireSoundRestored} validates those.
+     * {@link #requireValidDecompressed} validates those.
      *
      * @param recordBytesMax the maximum encoded size of a record in an uncompressed batch
      * @param uncompressedBytesMax the maximum total size of the records after decompression
      * @throws InvalidBatchException if the batch is invalid. The message gives the field, and its expected and actual
      *     values.
      */
-    public void requireSound(int recordBytesMax, int uncompressedBytesMax) {
+    public void requireValid(int recordBytesMax, int uncompressedBytesMax) {
         int magic = bytes.getInt(MAGIC_AT);
         if (magic != MAGIC) {
             throw new InvalidBatchException("magic: expected %08x, found %08x".formatted(MAGIC, magic));
@@ -354,28 +354,28 @@ public final class RecordBatch {
                     "records_crc: expected %08x, found %08x".formatted(crc, bytes.getInt(RECORDS_CRC_AT)));
         }
         if (codec == Compression.NONE) {
-            RecordsRegion.requireSound(region(), count(), recordBytesMax);
+            RecordsRegion.requireValid(region(), count(), recordBytesMax);
         }
     }
 
     /**
      * Decompresses the records and validates them against the header. Does nothing for an uncompressed batch. The batch
-     * must have passed {@link #requireSound}, which limits the size that is decompressed here.
+     * must have passed {@link #requireValid}, which limits the size that is decompressed here.
      *
      * @param recordBytesMax the maximum encoded size of a record
      * @throws InvalidBatchException if the batch is invalid. The message gives the field, and its expected and actual
      *     values.
      */
-    public void requireSoundRestored(int recordBytesMax, RegionBuffers buffers) {
+    public void requireValidDecompressed(int recordBytesMax, RegionBuffers buffers) {
         Compression codec = compression();
         if (codec == Compression.NONE) {
             return;
         }
         int size = uncompressedSize();
-        byte[] restored = buffers.get(size);
-        codec.decompress(region(), restored, size);
+        byte[] decompressed = buffers.get(size);
+        codec.decompress(region(), decompressed, size);
         codec.requireOne(region());
-        RecordsRegion.requireSound(ByteBuffer.wrap(restored, 0, size), count(), recordBytesMax);
+        RecordsRegion.requireValid(ByteBuffer.wrap(decompressed, 0, size), count(), recordBytesMax);
     }
 
     /**

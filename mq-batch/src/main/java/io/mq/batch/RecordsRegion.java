@@ -22,7 +22,7 @@ final class RecordsRegion {
      *
      * @throws InvalidBatchException if a check fails
      */
-    static void requireSound(ByteBuffer region, int count, int recordBytesMax) {
+    static void requireValid(ByteBuffer region, int count, int recordBytesMax) {
         int end = region.limit();
         int found = 0;
         while (region.hasRemaining()) {

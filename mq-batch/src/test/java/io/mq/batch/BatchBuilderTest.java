@@ -29,7 +29,7 @@ class BatchBuilderTest {
             }
             assertThat(builder.count()).isEqualTo(records.size());
             RecordBatch batch = builder.build();
-            batch.requireSound(MIB, MIB);
+            batch.requireValid(MIB, MIB);
             assertThat(batch.compression()).isEqualTo(compression);
             assertThat(batch.records().stream().map(RecordCodec::decode)).containsExactlyElementsOf(records);
         });
@@ -74,7 +74,7 @@ class BatchBuilderTest {
         BatchBuilder builder = new BatchBuilder(compression);
         builder.add(Records.record("0".repeat(10 * MIB)));
         RecordBatch bomb = withUncompressedSize(builder.build(), 1000);
-        bomb.requireSound(MIB, MIB);
+        bomb.requireValid(MIB, MIB);
         assertThatThrownBy(bomb::records)
                 .isInstanceOf(InvalidBatchException.class)
                 .hasMessageContaining("1000");
@@ -94,14 +94,14 @@ class BatchBuilderTest {
     }
 
     @Test
-    void declaredSizeAboveTheBoundIsRefusedBeforeAnythingIsRestored() {
+    void declaredSizeAboveTheLimitIsRefusedBeforeDecompression() {
         BatchBuilder builder = new BatchBuilder(Compression.ZSTD);
         builder.add(Records.record("0".repeat(2 * MIB)));
-        assertThatThrownBy(() -> builder.build().requireSound(MIB, MIB))
+        assertThatThrownBy(() -> builder.build().requireValid(MIB, MIB))
                 .isInstanceOf(InvalidBatchException.class)
                 .hasMessageContaining("uncompressed_size");
         RecordBatch negative = withUncompressedSize(RecordBatch.of(List.of(Records.record("x"))), 1 << 31);
-        assertThatThrownBy(() -> negative.requireSound(MIB, MIB)).hasMessageContaining("found 2147483648");
+        assertThatThrownBy(() -> negative.requireValid(MIB, MIB)).hasMessageContaining("found 2147483648");
     }
 
     @ParameterizedTest

@@ -43,7 +43,7 @@ class BatchParserTest {
             other.write(stored, at[i] - FRAME_BYTES, size[i]);
         }
         RecordBatch parsed = parse(other.toByteArray());
-        parsed.requireSound(1 << 20, 1 << 20);
+        parsed.requireValid(1 << 20, 1 << 20);
         assertThat(parsed.bytes()).isEqualTo(batch.bytes());
     }
 
@@ -59,9 +59,9 @@ class BatchParserTest {
     }
 
     @Test
-    void emptyMessageIsABatchThatIsNotSound() throws IOException {
+    void emptyMessageIsAnInvalidBatch() throws IOException {
         RecordBatch parsed = parse(new byte[0]);
-        assertThatThrownBy(() -> parsed.requireSound(10, 10)).hasMessageContaining("magic");
+        assertThatThrownBy(() -> parsed.requireValid(10, 10)).hasMessageContaining("magic");
     }
 
     @Test

@@ -18,15 +18,15 @@ public enum CompressedDamage {
     CUT_SHORT("records cannot be decompressed") {
         @Override
         byte[] compressed(Compression codec) {
-            byte[] sound = super.compressed(codec);
-            return Arrays.copyOf(sound, sound.length - 1);
+            byte[] valid = super.compressed(codec);
+            return Arrays.copyOf(valid, valid.length - 1);
         }
     },
     BYTES_BEHIND_THE_END("records cannot be decompressed") {
         @Override
         byte[] compressed(Compression codec) {
-            byte[] sound = super.compressed(codec);
-            return Arrays.copyOf(sound, sound.length + 1);
+            byte[] valid = super.compressed(codec);
+            return Arrays.copyOf(valid, valid.length + 1);
         }
     },
     FEWER_RECORDS_THAN_COUNTED("count: expected 4, found 3 records") {

@@ -82,10 +82,10 @@ class RecordBatchTest {
 
     @Test
     void anyFlippedBitIsFound() {
-        byte[] sound = Records.content(
+        byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("key", "payload")).bytes());
-        for (int bit = 0; bit < sound.length * 8; bit++) {
-            byte[] damaged = sound.clone();
+        for (int bit = 0; bit < valid.length * 8; bit++) {
+            byte[] damaged = valid.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
             assertThat(RecordBatch.wrap(ByteBuffer.wrap(damaged)).damage())
                     .as("damage seen with bit %d of byte %d flipped", bit % 8, bit / 8)
@@ -95,10 +95,10 @@ class RecordBatchTest {
 
     @Test
     void flippedBitInTheHeaderIsFoundByTheHeaderAlone() {
-        byte[] sound = Records.content(
+        byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("x".repeat(200))).bytes());
         for (int bit = 0; bit < RecordBatch.HEADER_BYTES * 8; bit++) {
-            byte[] damaged = sound.clone();
+            byte[] damaged = valid.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
             assertThat(RecordBatch.wrap(ByteBuffer.wrap(damaged)).headerDamage())
                     .as("damage seen with bit %d of byte %d flipped", bit % 8, bit / 8)
@@ -108,10 +108,10 @@ class RecordBatchTest {
 
     @Test
     void batchCutAtAnyByteIsFound() {
-        byte[] sound = Records.content(
+        byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("payload")).bytes());
-        for (int length = 0; length < sound.length; length++) {
-            assertThat(RecordBatch.wrap(ByteBuffer.wrap(sound, 0, length)).damage())
+        for (int length = 0; length < valid.length; length++) {
+            assertThat(RecordBatch.wrap(ByteBuffer.wrap(valid, 0, length)).damage())
                     .as("damage seen in the first %d bytes", length)
                     .isPresent();
         }

@@ -20,7 +20,7 @@ import io.mq.bench.scale.ScaleCommand;
 import io.mq.bench.security.SecuredStartCommand;
 import io.mq.bench.security.SecurityCommand;
 import io.mq.bench.state.DelayedCommand;
-import io.mq.bench.state.GapsCommand;
+import io.mq.bench.state.QueueStateCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,7 +48,7 @@ import picocli.CommandLine.ScopeType;
             FiltersCommand.class,
             PeersCommand.class,
             QueuesCommand.class,
-            GapsCommand.class,
+            QueueStateCommand.class,
             DelayedCommand.class,
             ChartCommand.class,
             MicroCommand.class

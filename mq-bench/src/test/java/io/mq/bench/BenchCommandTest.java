@@ -43,7 +43,7 @@ class BenchCommandTest {
         "filters, --rounds, 0",
         "peers, --runs, 0"
     })
-    void aNumberThatMakesNoRunIsRefused(String name, String option, String value) {
+    void invalidNumberIsRefused(String name, String option, String value) {
         assertThat(command.execute(name, option, value)).isEqualTo(BAD_OPTION);
         assertThat(errors.toString()).contains(option, "'%s' is not an integer of at least".formatted(value));
     }
@@ -81,7 +81,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aFailureThatSaysWhatItIsTakesALine() throws Exception {
+    void expectedFailurePrintsOneLine() throws Exception {
         assertThat(report(new IOException("the load failed: no disk"))).isEqualTo("mq bench: the load failed: no disk");
         assertThat(report(new CompletionException(Status.UNAVAILABLE
                         .withDescription("io exception\nCaused by: a long story")

@@ -38,7 +38,7 @@ public final class ClassArchive {
         try {
             Path classes = work.resolve("classes.txt");
             Path made = work.resolve("classes.jsa");
-            java("-Xshare:off", "-XX:DumpLoadedClassList=" + classes, Rehearsal.class.getName());
+            java("-Xshare:off", "-XX:DumpLoadedClassList=" + classes, ClassArchiveTraining.class.getName());
             java("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + made);
             PrivateFiles.rename(made, archive);
         } finally {

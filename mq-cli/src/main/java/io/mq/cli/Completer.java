@@ -1,6 +1,6 @@
 package io.mq.cli;
 
-import io.mq.cli.command.Call;
+import io.mq.cli.command.CliInvocation;
 import io.mq.cli.node.ContextStore;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
@@ -27,7 +27,7 @@ final class Completer {
     private static final String FILES = ":files";
 
     /** The request timeout. It is short because the user's shell blocks during the request. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Shell shell;
     private final List<String> before;
@@ -55,7 +55,7 @@ final class Completer {
     }
 
     private List<String> all() {
-        CommandSpec command = Grammar.of(new Call(shell), shell, before).getCommandSpec();
+        CommandSpec command = CommandTree.of(new CliInvocation(shell), shell, before).getCommandSpec();
         int arguments = 0;
         for (Iterator<String> words = before.iterator(); words.hasNext(); ) {
             String word = words.next();
@@ -79,7 +79,7 @@ final class Completer {
     }
 
     private List<String> next(CommandSpec command, int arguments) {
-        if (Grammar.isLaunched(command)) {
+        if (CommandTree.isLaunched(command)) {
             return List.of(FILES);
         }
         String[] assignment = begun.split("=", 2);
@@ -90,11 +90,11 @@ final class Completer {
                     .toList();
         }
         if (begun.startsWith("-")) {
-            return Grammar.longOptions(command);
+            return CommandTree.longOptions(command);
         }
         return arguments < command.positionalParameters().size()
                 ? values(command.positionalParameters().get(arguments), begun)
-                : Grammar.namesBelow(command);
+                : CommandTree.namesBelow(command);
     }
 
     private List<String> values(ArgSpec argument, String prefix) {
@@ -114,8 +114,8 @@ final class Completer {
     }
 
     private RestClient node() {
-        Call call = new Call(shell);
+        CliInvocation call = new CliInvocation(shell);
         new CommandLine(call).parseArgs(common.toArray(String[]::new));
-        return new RestClient(call.target().resolve(), PATIENCE, shell.stop());
+        return new RestClient(call.target().resolve(), TIMEOUT, shell.stop());
     }
 }

@@ -37,7 +37,7 @@ final class HelpPage {
         paragraph(command.usageMessage().description());
         section(
                 "Commands",
-                Grammar.below(command).stream()
+                CommandTree.below(command).stream()
                         .map(verb ->
                                 row(List.of(verb.name()), verb.usageMessage().description())));
         section(

@@ -1,6 +1,6 @@
 package io.mq.cli;
 
-import io.mq.cli.command.Call;
+import io.mq.cli.command.CliInvocation;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Shell;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class Mq {
         System.setProperty("picocli.disable.closures", "true");
         Shell shell = Shell.ofProcess();
         CountDownLatch ended = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> windUp(shell, ended), "mq-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(shell, ended), "mq-stop"));
         int status;
         try {
             status = run(shell, List.of(arguments));
@@ -48,7 +48,7 @@ public final class Mq {
         }
     }
 
-    private static void windUp(Shell shell, CountDownLatch ended) {
+    private static void shutDown(Shell shell, CountDownLatch ended) {
         if (ended.getCount() == 0) {
             return;
         }
@@ -62,7 +62,7 @@ public final class Mq {
                 return;
             }
         }
-        shell.note("mq: " + shell.stop().lastWords());
+        shell.note("mq: " + shell.stop().stopMessage());
     }
 
     private static boolean isOver(CountDownLatch ended, Duration within) {
@@ -115,15 +115,15 @@ public final class Mq {
     private static void dispatch(Shell shell, List<String> words) {
         // Java substitutes U+FFFD for argument bytes that it cannot decode in the current locale.
         if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
-            throw ExitException.wrongCall(
+            throw ExitException.usageError(
                     "an argument cannot be decoded in the current locale; set LC_ALL=C.UTF-8, or pass it"
                     + " on standard input");
         }
         try {
-            ParseResult parsed = Grammar.of(new Call(shell), shell, words).parseArgs(words.toArray(String[]::new));
+            ParseResult parsed = CommandTree.of(new CliInvocation(shell), shell, words).parseArgs(words.toArray(String[]::new));
             List<CommandLine> path = parsed.asCommandLineList();
             CommandSpec command = path.get(path.size() - 1).getCommandSpec();
-            Mistakes.check(command);
+            UsageErrors.check(command);
             if (parsed.isVersionHelpRequested()) {
                 shell.out()
                         .text("mq "
@@ -131,13 +131,13 @@ public final class Mq {
             } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
                 shell.out().text(HelpPage.of(command));
             } else if (!command.subcommands().isEmpty()) {
-                throw ExitException.wrongCall("'%s' requires a subcommand: %s"
-                        .formatted(command.qualifiedName(), String.join(", ", Grammar.namesBelow(command))));
+                throw ExitException.usageError("'%s' requires a subcommand: %s"
+                        .formatted(command.qualifiedName(), String.join(", ", CommandTree.namesBelow(command))));
             } else {
                 new CommandLine.RunLast().execute(parsed);
             }
         } catch (ParameterException e) {
-            throw Mistakes.explain(e);
+            throw UsageErrors.explain(e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof ExitException exit ? exit : e;
         }

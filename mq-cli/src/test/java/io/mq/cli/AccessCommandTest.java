@@ -16,7 +16,7 @@ class AccessCommandTest extends WithRecordingNode {
         mq.run("access deny role:intern all group:billing").ok();
         mq.run("access why alice publish orders").ok();
 
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "POST /api/v1/access/rules {\"user\":\"alice\",\"effect\":\"allow\","
                                 + "\"operations\":[\"publish\",\"describe\"],\"resource\":\"topic:orders.*\"}",
@@ -32,33 +32,33 @@ class AccessCommandTest extends WithRecordingNode {
         mq.run("access add-user Zoë --role publisher,viewer --new-password-file password")
                 .ok();
 
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly("POST /api/v1/access/users {\"name\":\"Zoë\","
                         + "\"roles\":[\"publisher\",\"viewer\"],\"password\":\"pass \\\"word\\\" \"}");
     }
 
     @ParameterizedTest
     @CsvSource({"users, list", "set-roles al viewer admin, set-roles al viewer admin", "delete-user al, delete al"})
-    void verbsForUsersAreThoseOfTheNounUser(String ofAccess, String ofUser) {
+    void accessAliasesMatchUserCommands(String ofAccess, String ofUser) {
         mq.run("access " + ofAccess).ok();
         mq.run("user " + ofUser).ok();
 
-        assertThat(asked).hasSize(2).containsOnly(asked.get(0));
+        assertThat(requests).hasSize(2).containsOnly(requests.get(0));
     }
 
     @Test
-    void nobodyIsAskedWhereTheCommandIsWrong() {
+    void usageErrorSendsNoRequest() {
         assertThat(mq.run("access delete-user ' '").failed(2)).contains("a name must not be empty");
         assertThat(mq.run("access set-password alice --new-password-file none").failed(2))
                 .contains("cannot be read");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
     void quotaHasOnlyTheBoundsThatAreGiven() {
         mq.run("access set-quota role:job --publish-messages=50 --topics=0").ok();
 
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly("PUT /api/v1/access/quotas {\"role\":\"job\",\"publishMessages\":50,\"topics\":0}");
     }
 }

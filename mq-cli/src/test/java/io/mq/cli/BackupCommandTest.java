@@ -68,11 +68,11 @@ class BackupCommandTest extends WithRecordingNode {
     }
 
     @Override
-    protected void answer(HttpExchange exchange) throws IOException {
+    protected void respond(HttpExchange exchange) throws IOException {
         String body = ANSWERS.getOrDefault(exchange.getRequestURI().toString(), "{}");
         status = body.contains("CORRUPT_DATA") ? 500 : 200;
-        answers = request -> body;
-        super.answer(exchange);
+        responder = request -> body;
+        super.respond(exchange);
     }
 
     @Test

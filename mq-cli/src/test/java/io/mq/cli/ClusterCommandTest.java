@@ -18,24 +18,24 @@ class ClusterCommandTest extends WithRecordingNode {
         "transfer 0 n2, PUT /api/v1/cluster/shards/0/leader {\"nodeId\":\"n2\"}",
         "upgrade, POST /api/v1/cluster/upgrade"
     })
-    void nodeThatIsNamedIsAskedWithoutAQuestion(String verb, String request) {
+    void explicitServerNeedsNoConfirmation(String verb, String request) {
         assertThat(mq.onTerminal().run("cluster --url=" + url + "/ " + verb).failed(0))
                 .isEmpty();
-        assertThat(asked).containsExactly(request);
+        assertThat(requests).containsExactly(request);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"''", ".."})
-    void whatIsNoNameIsRefusedBeforeAnybodyIsAsked(String name) {
+    void invalidNameSendsNoRequest(String name) {
         assertThat(mq.run("cluster remove " + name + " --url " + url).failed(2))
                 .contains("name")
                 .hasLineCount(1);
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
-    void tableOfTheNodeCannotSteerTheTerminal() {
-        answers = request -> "node\nn1\033[2J\n";
+    void controlCharactersFromTheNodeAreEscaped() {
+        responder = request -> "node\nn1\033[2J\n";
 
         assertThat(mq.run("cluster describe").ok()).isEqualTo("node\nn1\\u001b[2J\n");
     }

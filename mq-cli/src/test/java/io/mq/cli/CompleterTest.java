@@ -22,19 +22,19 @@ class CompleterTest extends WithRecordingNode {
             backup save orders x        | :files
             """)
     void offersWhatMayStandAtTheCursor(String typed, String offered) {
-        answers =
+        responder =
                 request -> "{\"topics\": [{\"name\": \"orders\"}, {\"name\": \"o$(id)\"}], \"groups\": [\"billing\"]}";
 
         assertThat(mq.run("__complete " + typed).ok().lines()).containsExactly(offered.split(" "));
     }
 
     @Test
-    void asksTheNodeOfTheLineAndKeepsQuietAboutItsRefusal() {
+    void queriesTheTypedServerAndIgnoresErrors() {
         status = 401;
 
         TestShell.Result result = mq.run("__complete tail -s " + url + "/other or");
 
         assertThat(result.ok() + result.errors()).isEmpty();
-        assertThat(asked).containsExactly("GET /other/api/v1/topics?prefix=or");
+        assertThat(requests).containsExactly("GET /other/api/v1/topics?prefix=or");
     }
 }

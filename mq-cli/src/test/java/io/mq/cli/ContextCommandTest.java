@@ -28,7 +28,7 @@ class ContextCommandTest extends WithRecordingNode {
     void secretIsUsedAndNeverShown() throws IOException {
         mq.run("access me").ok();
 
-        assertThat(signedIn).containsExactly("Bearer mq_secret");
+        assertThat(authorizationHeaders).containsExactly("Bearer mq_secret");
         assertThat(mq.run("context list --json").ok()).contains("prod").doesNotContain("mq_secret");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
@@ -41,7 +41,7 @@ class ContextCommandTest extends WithRecordingNode {
         mq.run("context add prod --server " + url).ok();
         mq.run("access me").ok();
 
-        assertThat(signedIn).isEmpty();
+        assertThat(authorizationHeaders).isEmpty();
     }
 
     @Test
@@ -51,7 +51,7 @@ class ContextCommandTest extends WithRecordingNode {
         mq.with("MQ_CONTEXT", "test").run("cluster describe").ok();
         mq.with("MQ_SERVER", url).run("--context prod cluster describe").ok();
 
-        assertThat(asked).containsExactly("GET /test/api/v1/cluster", "GET /prod/api/v1/cluster");
+        assertThat(requests).containsExactly("GET /test/api/v1/cluster", "GET /prod/api/v1/cluster");
     }
 
     @ParameterizedTest
@@ -68,12 +68,12 @@ class ContextCommandTest extends WithRecordingNode {
                 "user delete al",
                 "dead-letters discard g t --all"
             })
-    void contextNeverRedirectsSilentlyWhatRemoves(String command) {
+    void destructiveCommandsNameTheContext(String command) {
         String target = url + "/prod (context prod)";
-        answers = request -> "{\"changed\": 1}";
+        responder = request -> "{\"changed\": 1}";
 
         assertThat(mq.onTerminal().run(command, "\n").failed(1)).contains(target + "? [y/N]");
-        assertThat(asked).allMatch(request -> request.startsWith("GET") || request.contains("\"dryRun\":true"));
+        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.contains("\"dryRun\":true"));
         assertThat(mq.run(command).failed(0)).contains(target);
         assertThat(mq.onTerminal().run(command + " --yes").failed(0)).contains(target);
         mq.onTerminal().run(command, "y\n").ok();
@@ -82,7 +82,7 @@ class ContextCommandTest extends WithRecordingNode {
     @Test
     void mistypedContextLeadsToNoOther() {
         assertThat(mq.run("status --context prdo").failed(2)).contains("the closest match is 'prod'");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.mq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.cli.command.Call;
+import io.mq.cli.command.CliInvocation;
 import io.mq.cli.shell.Shell;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,11 +15,11 @@ class HelpPageTest {
 
     private static Stream<CommandSpec> commands() {
         Shell shell = Shell.ofProcess();
-        return withAllBelow(Grammar.of(new Call(shell), shell, List.of()).getCommandSpec());
+        return withAllBelow(CommandTree.of(new CliInvocation(shell), shell, List.of()).getCommandSpec());
     }
 
     private static Stream<CommandSpec> withAllBelow(CommandSpec command) {
-        return Stream.concat(Stream.of(command), Grammar.below(command).stream().flatMap(HelpPageTest::withAllBelow));
+        return Stream.concat(Stream.of(command), CommandTree.below(command).stream().flatMap(HelpPageTest::withAllBelow));
     }
 
     @Test

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueueCommandsTest extends WithRecordingNode {
 
     @Test
-    void discardOfNamedLettersLeavesItToTheNodeWhetherTheyAreStillDead() {
-        answers = request -> "{\"changed\": 1}";
+    void discardSendsExpectedStateAndCount() {
+        responder = request -> "{\"changed\": 1}";
 
         mq.run("dead-letters discard g t -m 0:7").ok();
 
-        assertThat(asked)
+        assertThat(requests)
                 .last()
                 .asString()
                 .startsWith("POST /api/v1/topics/t/groups/g/discard ")
@@ -31,16 +31,16 @@ class QueueCommandsTest extends WithRecordingNode {
             group list --kind queue --min-lag 5       | ackMode=QUEUE&minLag=5
             topic list --search der                   | search=der
             """)
-    void choiceIsPassedOnToTheNode(String line, String part) {
+    void selectionIsSentToTheNode(String line, String part) {
         mq.run(line).ok();
 
-        assertThat(asked).isNotEmpty().allMatch(request -> request.contains(part));
+        assertThat(requests).isNotEmpty().allMatch(request -> request.contains(part));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"free", "skip"})
     void messageThatIsLeftAsItWasIsAFailure(String verb) {
-        answers = request -> "{\"changed\": 1}";
+        responder = request -> "{\"changed\": 1}";
 
         assertThat(mq.run("group " + verb + " g t -m 0:1,0:2").failed(1)).contains("1 message left unchanged");
         mq.run("group " + verb + " g t -m 0:1,0:1").ok();
@@ -48,10 +48,10 @@ class QueueCommandsTest extends WithRecordingNode {
 
     @Test
     void editCanRemoveAHeaderAndNothingElse() {
-        answers = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";
+        responder = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";
 
         mq.run("dead-letters edit g t -m 7 --remove-header old").ok();
 
-        assertThat(asked).singleElement().asString().contains("\"removeHeaders\":[\"old\"]");
+        assertThat(requests).singleElement().asString().contains("\"removeHeaders\":[\"old\"]");
     }
 }

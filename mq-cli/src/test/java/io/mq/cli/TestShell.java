@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cli.shell.Output;
 import io.mq.cli.shell.Shell;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -76,7 +76,7 @@ public record TestShell(Path home, Map<String, String> environment, String termi
                 environment,
                 home,
                 terminals,
-                new Stop());
+                new StopRequest());
         int status = Mq.run(shell, words(line));
         return new Result(status, out.toByteArray(), errors.toString(UTF_8));
     }

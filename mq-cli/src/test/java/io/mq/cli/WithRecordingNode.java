@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Base class with a mock node that records the CLI's requests. The system tests cover a real node's responses. */
 public abstract class WithRecordingNode {
 
-    protected final List<String> asked = new CopyOnWriteArrayList<>();
-    protected final List<String> signedIn = new CopyOnWriteArrayList<>();
+    protected final List<String> requests = new CopyOnWriteArrayList<>();
+    protected final List<String> authorizationHeaders = new CopyOnWriteArrayList<>();
     protected volatile int status = 200;
-    protected volatile UnaryOperator<String> answers = request -> "{}";
+    protected volatile UnaryOperator<String> responder = request -> "{}";
     protected String url;
     protected TestShell mq;
     private HttpServer node;
@@ -29,19 +29,19 @@ public abstract class WithRecordingNode {
     @BeforeEach
     protected void startNode(@TempDir Path home) throws IOException {
         node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        node.createContext("/", this::answer);
+        node.createContext("/", this::respond);
         node.start();
         url = "http://127.0.0.1:" + node.getAddress().getPort();
         mq = TestShell.in(home, url);
     }
 
-    protected void answer(HttpExchange exchange) throws IOException {
+    protected void respond(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         String request = (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body).strip();
-        asked.add(request);
-        signedIn.addAll(exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
+        requests.add(request);
+        authorizationHeaders.addAll(exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
         exchange.sendResponseHeaders(status, 0);
-        exchange.getResponseBody().write(answers.apply(request).getBytes(UTF_8));
+        exchange.getResponseBody().write(responder.apply(request).getBytes(UTF_8));
         exchange.close();
     }
 

@@ -21,7 +21,7 @@ final class AssignedPartition {
     long generation;
 
     /** The credit counter of the stream on which this partition's messages arrive. */
-    TakenCredit credit;
+    CreditTracker credit;
 
     /** The batches that were received but not yet delivered to the application, in offset order. */
     final Queue<RecordBatch> received = new ArrayDeque<>();
@@ -68,8 +68,8 @@ final class AssignedPartition {
      */
     boolean soughtAway;
 
-    /** Whether the partition is currently queued in the {@link ReadyLine}. */
-    boolean inLine;
+    /** Whether the partition is currently queued in the {@link ReadyPartitions}. */
+    boolean isQueued;
 
     AssignedPartition(TopicPartition partition, long generation, long offset) {
         this.partition = partition;

@@ -19,7 +19,7 @@ final class Assignments {
 
     private final ConsumerConfig config;
     private final ConsumerLock lock;
-    private final ReadyLine line;
+    private final ReadyPartitions readyQueue;
 
     private final Map<TopicPartition, AssignedPartition> assigned = new HashMap<>();
 
@@ -32,10 +32,10 @@ final class Assignments {
 
     private MqException closed;
 
-    Assignments(ConsumerConfig config, ConsumerLock lock, ReadyLine line) {
+    Assignments(ConsumerConfig config, ConsumerLock lock, ReadyPartitions readyQueue) {
         this.config = config;
         this.lock = lock;
-        this.line = line;
+        this.readyQueue = readyQueue;
     }
 
     // ---- events from the server
@@ -47,7 +47,7 @@ final class Assignments {
      * @return true if this continues the assignment from a lost stream, in which case the caller resends the pending
      *     commits
      */
-    boolean assign(TopicPartition name, long generation, long offset, TakenCredit credit) {
+    boolean assign(TopicPartition name, long generation, long offset, CreditTracker credit) {
         boolean[] continued = new boolean[1];
         lock.change(() -> {
             AssignedPartition before = suspended.remove(name);
@@ -67,7 +67,7 @@ final class Assignments {
             }
             present.credit = credit;
             assigned.put(name, present);
-            line.enter(present);
+            readyQueue.enter(present);
         });
         return continued[0];
     }
@@ -144,7 +144,7 @@ final class Assignments {
     void announce(AssignedPartition partition) {
         lock.change(() -> {
             partition.announced = true;
-            line.enter(partition);
+            readyQueue.enter(partition);
         });
     }
 
@@ -155,7 +155,7 @@ final class Assignments {
 
     /** Waits until an event or a message is available, or the consumer is closed. Returns the remaining nanoseconds. */
     long awaitChange(long nanos) throws InterruptedException {
-        return lock.await(() -> closed != null || !events.isEmpty() || !line.isEmpty(), nanos);
+        return lock.await(() -> closed != null || !events.isEmpty() || !readyQueue.isEmpty(), nanos);
     }
 
     void close(MqException why) {
@@ -208,7 +208,7 @@ final class Assignments {
         lock.change(() -> find(name).ifPresent(partition -> {
             partition.paused = paused;
             hole[0] = !paused && partition.hasHole;
-            line.enter(partition);
+            readyQueue.enter(partition);
         }));
         return hole[0];
     }

@@ -50,8 +50,8 @@ record Connection(
     Connection forConsumers(String name) {
         CompletableFuture<Route> found = new CompletableFuture<>();
         loop.execute(() -> found.complete(routes.ofConsumers(name)));
-        Route home = Waiting.on(found, deadline, "find the group coordinator");
-        return new Connection(any, routes, home, watch, options, loop, callbacks, deadline, random);
+        Route coordinator = Waiting.on(found, deadline, "find the group coordinator");
+        return new Connection(any, routes, coordinator, watch, options, loop, callbacks, deadline, random);
     }
 
     boolean isClosed() {

@@ -14,7 +14,7 @@ import io.mq.proto.Release;
 import io.mq.proto.Settlements;
 
 /** A single {@code Consume} or {@code Join} gRPC call. Confined to the event loop. */
-final class ConsumeCall extends ClientCall.Listener<Event> implements LastingStream.Call {
+final class ConsumeCall extends ClientCall.Listener<Event> implements ReconnectingStream.Call {
 
     /**
      * The number of responses requested from gRPC. It is unlimited, because the consumer's credit provides flow

@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The client side of the consume protocol for one consumer, across reconnects. In a cluster with several shards, this
- * session's stream carries only group membership and assignments, and the messages arrive through {@link ConsumeLanes}.
+ * session's stream carries only group membership and assignments, and the messages arrive through {@link ShardStreams}.
  *
  * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
-final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall>, Committer.Streams {
+final class ConsumeSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall>, Committer.Streams {
 
     private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
@@ -34,11 +34,11 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private final Connection connection;
     private final Assignments assignments;
     private final ReceiveBuffer buffer;
-    private final TakenCredit credit;
+    private final CreditTracker credit;
     private final Committer committer;
-    private final LastingStream<ConsumeCall> stream;
-    private final SilenceWatch silence;
-    private final ConsumeLanes lanes;
+    private final ReconnectingStream<ConsumeCall> stream;
+    private final HeartbeatMonitor silence;
+    private final ShardStreams shardStreams;
 
     /** The partitions whose progress has not been reported to the group coordinator yet. */
     private final Set<TopicPartition> untold = new HashSet<>();
@@ -58,7 +58,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private boolean wentOnAlone;
 
     /** Whether messages arrive on per-shard streams. Once true, this never becomes false again. */
-    private boolean hasLanes;
+    private boolean hasShardStreams;
 
     ConsumeSession(
             ConsumerConfig config,
@@ -70,11 +70,11 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
         this.connection = connection;
         this.assignments = assignments;
         this.buffer = buffer;
-        this.credit = new TakenCredit(config, lock, 1);
+        this.credit = new CreditTracker(config, lock, 1);
         this.committer = new Committer(config, connection, lock, assignments, this, this::settled);
-        this.stream = new LastingStream<>(connection, this);
-        this.silence = new SilenceWatch(connection.loop(), stream);
-        this.lanes = new ConsumeLanes(config, connection, new ConsumeLanes.Parts(this, lock, assignments, buffer));
+        this.stream = new ReconnectingStream<>(connection, this);
+        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.shardStreams = new ShardStreams(config, connection, new ShardStreams.Parts(this, lock, assignments, buffer));
         this.consumerId = config.consumerId();
     }
 
@@ -95,8 +95,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     @Override
     public ConsumeCall create() {
-        hasLanes |= connection.routes().spreadsReaders();
-        return ConsumeCall.create(connection, hasLanes ? ConsumeMethod.JOIN : ConsumeMethod.DESCRIPTOR, this);
+        hasShardStreams |= connection.routes().spreadsReaders();
+        return ConsumeCall.create(connection, hasShardStreams ? ConsumeMethod.JOIN : ConsumeMethod.DESCRIPTOR, this);
     }
 
     @Override
@@ -106,24 +106,24 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                 .setConsumerGroup(config.group().orElse(""))
                 .setConsumerId(consumerId.orElse(""))
                 .setStart(startPosition());
-        lanes.rejoin().ifPresent(init::setRejoin);
+        shardStreams.rejoin().ifPresent(init::setRejoin);
         call.start(init.build());
-        if (!hasLanes) {
+        if (!hasShardStreams) {
             call.send(credit.begin(List.of()));
         }
     }
 
     @Override
     public ConsumeCall of(TopicPartition partition) {
-        if (hasLanes) {
-            return lanes.of(partition).map(ConsumeLane::openCall).orElse(null);
+        if (hasShardStreams) {
+            return shardStreams.of(partition).map(ShardStream::openCall).orElse(null);
         }
         return stream.isOpen() ? stream.present() : null;
     }
 
     @Override
     public boolean takeCommitsOf(TopicPartition partition) {
-        return hasLanes ? lanes.of(partition).isPresent() : stream.isOpen();
+        return hasShardStreams ? shardStreams.of(partition).isPresent() : stream.isOpen();
     }
 
     /**
@@ -137,7 +137,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
                         .mapToLong(partition -> partition.position)
                         .min();
         wentOnAlone = lowest.isPresent();
-        if (wentOnAlone && hasLanes) {
+        if (wentOnAlone && hasShardStreams) {
             // Per-shard streams request their own offsets, so this position applies only to newly added partitions.
             return StartFrom.earliest().toProto();
         }
@@ -172,8 +172,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private void opened(ConsumeReady ready) {
         silence.start(ready);
         consumerId = config.group().map(group -> ready.getConsumerId());
-        if (hasLanes) {
-            lanes.joined(ready);
+        if (hasShardStreams) {
+            shardStreams.joined(ready);
         }
     }
 
@@ -200,7 +200,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     /** Replaces the stream with a new one, which starts at the committed offsets. */
     void restart(String why) {
-        if (hasLanes) {
+        if (hasShardStreams) {
             suspend();
         }
         stream.restart(why);
@@ -208,8 +208,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     /** Fetches dropped batches again. */
     void fillHoles(String why) {
-        if (hasLanes) {
-            lanes.fillHoles();
+        if (hasShardStreams) {
+            shardStreams.fillHoles();
         } else {
             restart(why);
         }
@@ -218,7 +218,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     @Override
     public void interrupted() {
         silence.stop();
-        if (!hasLanes) {
+        if (!hasShardStreams) {
             suspend();
         }
     }
@@ -229,11 +229,11 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
      */
     @Override
     public boolean mindsDetours() {
-        return !hasLanes;
+        return !hasShardStreams;
     }
 
     private void suspend() {
-        lanes.closeAll();
+        shardStreams.closeAll();
         toRelease.clear();
         assignments.suspend();
     }
@@ -260,8 +260,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     private void assigned(Assigned assigned) {
         TopicPartition partition = new TopicPartition(assigned.getTopic(), assigned.getPartition());
-        if (hasLanes) {
-            lanes.assigned(partition, assigned);
+        if (hasShardStreams) {
+            shardStreams.assigned(partition, assigned);
             return;
         }
         long generation = assigned.getGeneration();
@@ -288,18 +288,18 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     private void revoked(Revoked revoked) {
         TopicPartition partition = new TopicPartition(revoked.getTopic(), revoked.getPartition());
-        lanes.stop(partition);
+        shardStreams.stop(partition);
         assignments.revoke(partition, revoked.getGeneration());
         giveCredit();
     }
 
     private void heartbeat() {
-        lanes.suspendUnconfirmed();
+        shardStreams.suspendUnconfirmed();
         for (AssignedPartition lost : assignments.giveUpSuspended()) {
-            lanes.forget(lost.partition);
+            shardStreams.forget(lost.partition);
             committer.lost(lost.partition);
         }
-        if (!hasLanes && connection.routes().spreadsReaders()) {
+        if (!hasShardStreams && connection.routes().spreadsReaders()) {
             restart("switching to per-shard streams");
         }
     }
@@ -312,7 +312,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
      */
     void release(AssignedPartition partition) {
         assignments.forget(partition);
-        if (hasLanes || stream.isOpen()) {
+        if (hasShardStreams || stream.isOpen()) {
             toRelease.add(partition);
             settled();
         }
@@ -325,7 +325,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     private void settled() {
         for (AssignedPartition partition : List.copyOf(toRelease)) {
             if (!committer.hasPending(partition) && toRelease.remove(partition)) {
-                lanes.forget(partition.partition);
+                shardStreams.forget(partition.partition);
                 if (stream.isOpen()) {
                     stream.present().release(partition.partition, partition.generation);
                 }
@@ -340,7 +340,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
 
     /** Grants the server new credit once the application has consumed more than half of the window. Thread-safe. */
     void renewCredit() {
-        if (credit.isDue() || lanes.isCreditDue()) {
+        if (credit.isDue() || shardStreams.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
         }
     }
@@ -355,8 +355,8 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
     }
 
     private void giveCredit() {
-        if (hasLanes) {
-            lanes.giveCredit();
+        if (hasShardStreams) {
+            shardStreams.giveCredit();
         } else if (stream.isOpen()) {
             credit.poll().ifPresent(stream.present()::send);
         }
@@ -376,7 +376,7 @@ final class ConsumeSession implements ConsumeCall.Owner, LastingStream.Owner<Con
             return;
         }
         silence.stop();
-        lanes.closeAll();
+        shardStreams.closeAll();
         if (ending == null
                 && stream.firstOutcome().isDone()
                 && !stream.firstOutcome().isCompletedExceptionally()) {

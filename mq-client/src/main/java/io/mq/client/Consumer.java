@@ -50,27 +50,27 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerLock lock = new ConsumerLock();
     private final Assignments assignments;
     private final ReceiveBuffer buffer;
-    private final ListenerTurns turns;
+    private final ListenerScheduler turns;
     private final ConsumeSession session;
     private final ConsumerEvents events;
     private final ReentrantLock polling = new ReentrantLock();
     private final Runnable onClose;
-    private volatile ListenerPump pump;
+    private volatile ListenerDispatcher dispatcher;
 
     private Consumer(ConsumerConfig config, Connection connection, Runnable onClose) {
         this.config = config;
         this.connection = connection;
-        ReadyLine line = new ReadyLine();
-        this.assignments = new Assignments(config, lock, line);
-        this.buffer = new ReceiveBuffer(lock, assignments, line);
-        this.turns = new ListenerTurns(lock, assignments, line);
+        ReadyPartitions readyQueue = new ReadyPartitions();
+        this.assignments = new Assignments(config, lock, readyQueue);
+        this.buffer = new ReceiveBuffer(lock, assignments, readyQueue);
+        this.turns = new ListenerScheduler(lock, assignments, readyQueue);
         this.session = new ConsumeSession(config, connection, lock, assignments, buffer);
         this.events = new ConsumerEvents(config, connection, assignments, session);
         this.onClose = onClose;
     }
 
     static Consumer open(ConsumerConfig config, Connection client, Runnable onClose) {
-        Connection connection = client.forConsumers(home(config));
+        Connection connection = client.forConsumers(coordinatorKey(config));
         Consumer consumer = new Consumer(config, connection, onClose);
         try {
             Waiting.on(consumer.session.start(), consumer.waitMax(), "open the first stream");
@@ -84,7 +84,7 @@ public final class Consumer implements AutoCloseable {
     /**
      * Returns the name that selects the group coordinator: the group's name, or the first topic if there is no group.
      */
-    private static String home(ConsumerConfig config) {
+    private static String coordinatorKey(ConsumerConfig config) {
         return config.group().orElse(config.topics().get(0));
     }
 
@@ -110,7 +110,7 @@ public final class Consumer implements AutoCloseable {
      * is created only when it is accessed.
      */
     public List<ConsumedBatch> pollBatches(Duration atMost) {
-        if (pump != null) {
+        if (dispatcher != null) {
             throw new IllegalStateException("cannot poll a consumer that has a listener");
         }
         if (!polling.tryLock()) {
@@ -186,14 +186,14 @@ public final class Consumer implements AutoCloseable {
     public void listen(MessageListener listener) {
         polling.lock();
         try {
-            if (pump != null) {
+            if (dispatcher != null) {
                 throw new IllegalStateException("this consumer already has a listener");
             }
-            pump = new ListenerPump(listener, turns, assignments, buffer, session, connection, events);
+            dispatcher = new ListenerDispatcher(listener, turns, assignments, buffer, session, connection, events);
         } finally {
             polling.unlock();
         }
-        pump.start();
+        dispatcher.start();
     }
 
     // ---- commits
@@ -207,7 +207,7 @@ public final class Consumer implements AutoCloseable {
      */
     public CompletableFuture<Void> commitAsync() {
         requireGroup();
-        boolean isListening = pump != null;
+        boolean isListening = dispatcher != null;
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (AssignedPartition partition : assignments.all()) {
             lock.run(() -> {
@@ -351,8 +351,8 @@ public final class Consumer implements AutoCloseable {
     @Override
     public void close() {
         MqException closed = Errors.closed("the consumer");
-        if (pump != null) {
-            pump.stop();
+        if (dispatcher != null) {
+            dispatcher.stop();
             awaitListeners();
         }
         CompletableFuture<Void> settled = new CompletableFuture<>();
@@ -375,7 +375,7 @@ public final class Consumer implements AutoCloseable {
 
     private void awaitListeners() {
         long until = System.nanoTime() + connection.deadline().toNanos();
-        while (!pump.isIdle()
+        while (!dispatcher.isIdle()
                 && System.nanoTime() - until < 0
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(IDLE_CHECK.toNanos());

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class HeldLeases implements Settler.Owner {
 
-    private static final Settlement RELEASE = SettleException.release().verdict();
+    private static final Settlement RELEASE = SettleException.release().settlement();
 
     private record Key(int partition, ByteString bytes) {}
 
@@ -72,11 +72,11 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /** Queues the settlements of the messages that the listener has finished. */
-    void collectVerdicts() {
+    void collectSettlements() {
         for (ListenerThreads.Finished finished : threads.takeFinished()) {
-            finished.lease().verdict = finished.verdict();
+            finished.lease().settlement = finished.settlement();
             settler.add(finished.lease());
-            if (finished.verdict().getAction() != Action.ACK) {
+            if (finished.settlement().getAction() != Action.ACK) {
                 dropFrom(finished.lease());
             }
         }
@@ -96,7 +96,7 @@ final class HeldLeases implements Settler.Owner {
     }
 
     private Stream<Lease> renewable() {
-        return held.stream().filter(lease -> lease.verdict == null && !lease.message.isLeaseLost());
+        return held.stream().filter(lease -> lease.settlement == null && !lease.message.isLeaseLost());
     }
 
     @Override
@@ -146,7 +146,7 @@ final class HeldLeases implements Settler.Owner {
      */
     private void drop(Lease lease) {
         if (lease.tryDrop()) {
-            lease.verdict = RELEASE;
+            lease.settlement = RELEASE;
             settler.add(lease);
         }
     }
@@ -160,8 +160,8 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /** Returns the number of leases that count towards the prefetch limit. */
-    long countWithoutVerdictSent() {
-        return held.stream().filter(lease -> !lease.verdictSent).count();
+    long countWithoutSettlementSent() {
+        return held.stream().filter(lease -> !lease.settlementSent).count();
     }
 
     boolean isEmpty() {

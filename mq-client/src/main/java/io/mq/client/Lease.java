@@ -35,12 +35,12 @@ final class Lease {
     Lease successor;
 
     /** The settlement to send, without the lease token. Null until the message is finished or dropped. */
-    Settlement verdict;
+    Settlement settlement;
 
     /**
      * Whether the settlement has been sent at least once. The lease then no longer counts towards the prefetch limit.
      */
-    boolean verdictSent;
+    boolean settlementSent;
 
     /** Whether the server may have applied the settlement although no response confirmed it. */
     boolean outcomeUnknown;
@@ -61,9 +61,9 @@ final class Lease {
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
     Settlement toSettlement() {
-        Settlement.Builder request = verdict == null
+        Settlement.Builder request = settlement == null
                 ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
-                : verdict.toBuilder();
+                : settlement.toBuilder();
         return request.setToken(token).build();
     }
 

@@ -21,7 +21,7 @@ final class ListenerThreads {
             Settlement.newBuilder().setAction(Action.ACK).build();
 
     /** A message that the listener has finished, with the resulting settlement. */
-    record Finished(Lease lease, Settlement verdict) {}
+    record Finished(Lease lease, Settlement settlement) {}
 
     private final QueueListener listener;
     private final ExecutorService threads;
@@ -59,13 +59,13 @@ final class ListenerThreads {
         isListening.set(true);
         Lease lease = first;
         while (lease != null && !stopped && lease.tryBegin(System.nanoTime())) {
-            Settlement verdict = work(lease.message);
-            if (addFinished(new Finished(lease, verdict))) {
+            Settlement settlement = work(lease.message);
+            if (addFinished(new Finished(lease, settlement))) {
                 onFinished.run();
             }
             // Clear any interrupt flag that the listener left set, so that it does not affect the next message.
             Thread.interrupted();
-            lease = verdict.getAction() == Action.ACK ? lease.successor : null;
+            lease = settlement.getAction() == Action.ACK ? lease.successor : null;
         }
     }
 
@@ -74,11 +74,11 @@ final class ListenerThreads {
             listener.onMessage(message);
             return ACK;
         } catch (SettleException e) {
-            return e.verdict();
+            return e.settlement();
         } catch (Throwable e) {
             // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
             LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, e);
-            return SettleException.nack(e.toString()).verdict();
+            return SettleException.nack(e.toString()).settlement();
         }
     }
 

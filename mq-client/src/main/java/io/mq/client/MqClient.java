@@ -245,7 +245,7 @@ public final class MqClient implements AutoCloseable {
         private Path authorities;
         private Path certificateChain;
         private Path privateKey;
-        private SignIn signIn;
+        private AuthCredentials signIn;
         private boolean isPlainTextAllowed;
         private Duration keepAliveTime = Duration.ofSeconds(30);
         private Duration keepAliveTimeout = Duration.ofSeconds(10);
@@ -306,13 +306,13 @@ public final class MqClient implements AutoCloseable {
 
         /** Authenticates with a user name and password. By default, the client sends no credentials. */
         public Builder user(String name, String password) {
-            signIn = SignIn.as(SignIn.basic(name, password));
+            signIn = AuthCredentials.as(AuthCredentials.basic(name, password));
             return this;
         }
 
         /** Authenticates with a fixed bearer token. */
         public Builder token(String token) {
-            signIn = SignIn.as(SignIn.bearer(token));
+            signIn = AuthCredentials.as(AuthCredentials.bearer(token));
             return this;
         }
 
@@ -321,7 +321,7 @@ public final class MqClient implements AutoCloseable {
          * dedicated thread and may block.
          */
         public Builder token(Supplier<String> tokens) {
-            signIn = SignIn.asking(() -> SignIn.bearer(tokens.get()));
+            signIn = AuthCredentials.asking(() -> AuthCredentials.bearer(tokens.get()));
             return this;
         }
 

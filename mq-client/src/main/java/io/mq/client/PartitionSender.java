@@ -52,8 +52,8 @@ final class PartitionSender {
     /** Whether sending is paused for a retry backoff. */
     private boolean pausing;
 
-    /** Whether this partition is currently queued in the {@link SenderLine}. */
-    private boolean inLine;
+    /** Whether this partition is currently queued in the {@link ReadySenders}. */
+    private boolean isQueued;
 
     PartitionSender(int partition, PartitionQueue queue, int inFlightMax) {
         this.partition = partition;
@@ -78,14 +78,14 @@ final class PartitionSender {
         woken.set(false);
     }
 
-    boolean enterLine() {
-        boolean entered = !inLine;
-        inLine = true;
+    boolean markQueued() {
+        boolean entered = !isQueued;
+        isQueued = true;
         return entered;
     }
 
-    void leaveLine() {
-        inLine = false;
+    void markDequeued() {
+        isQueued = false;
     }
 
     /**

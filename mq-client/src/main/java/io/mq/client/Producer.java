@@ -44,9 +44,9 @@ public final class Producer implements AutoCloseable {
 
     private final ProducerConfig config;
     private final BufferBudget budget;
-    private final PublishLanes lanes;
+    private final ShardPipelines pipelines;
     private final Partitioner partitioner = new Partitioner();
-    private final KeylessTurns keyless;
+    private final KeylessPartitioner keyless;
     private final ScheduledSends scheduled;
     private final Runnable onClose;
     private volatile boolean isClosed;
@@ -54,13 +54,13 @@ public final class Producer implements AutoCloseable {
     private Producer(
             ProducerConfig config,
             BufferBudget budget,
-            PublishLanes lanes,
+            ShardPipelines pipelines,
             ScheduledSends scheduled,
             Runnable onClose) {
         this.config = config;
         this.budget = budget;
-        this.lanes = lanes;
-        this.keyless = new KeylessTurns(budget::taken, () -> lanes.batchBytesMax() - RecordBatch.HEADER_BYTES);
+        this.pipelines = pipelines;
+        this.keyless = new KeylessPartitioner(budget::taken, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }
@@ -69,12 +69,12 @@ public final class Producer implements AutoCloseable {
     static Producer open(ProducerConfig config, Connection connection, Runnable onClose) {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
-        PublishLanes lanes = new PublishLanes(config, id, connection, budget, new BuilderPool(config.compression()));
-        Producer producer = new Producer(config, budget, lanes, new ScheduledSends(config, connection), onClose);
+        ShardPipelines pipelines = new ShardPipelines(config, id, connection, budget, new BuilderPool(config.compression()));
+        Producer producer = new Producer(config, budget, pipelines, new ScheduledSends(config, connection), onClose);
         try {
-            Waiting.on(lanes.start(), connection.deadline().multipliedBy(2), "open the first stream");
+            Waiting.on(pipelines.start(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {
-            lanes.shutDownSoon(e);
+            pipelines.shutDownSoon(e);
             throw e;
         }
         return producer;
@@ -109,21 +109,21 @@ public final class Producer implements AutoCloseable {
         Record record = message.record();
         int size = BatchBuilder.sizeOf(record);
         PartitionSender sender = senderFor(message, size);
-        int sizeMax = lanes.serverBatchBytesMax() - RecordBatch.HEADER_BYTES;
+        int sizeMax = pipelines.serverBatchBytesMax() - RecordBatch.HEADER_BYTES;
         if (size > sizeMax) {
             throw Errors.tooLarge(size, sizeMax);
         }
         int cost = size + MESSAGE_OVERHEAD_BYTES;
-        takeRoom(cost);
+        reserveMemory(cost);
         boolean wake;
         try {
-            wake = sender.queue().append(record, size, lanes.batchBytesMax(), cost, callback);
+            wake = sender.queue().append(record, size, pipelines.batchBytesMax(), cost, callback);
         } catch (RuntimeException | Error e) {
             budget.giveBack(cost);
             throw e;
         }
         if (wake) {
-            lanes.wake(sender);
+            pipelines.wake(sender);
         }
     }
 
@@ -151,7 +151,7 @@ public final class Producer implements AutoCloseable {
         }
         PublishRequest request = scheduled.request(message.record(), message.partition(), due);
         int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
-        takeRoom(cost);
+        reserveMemory(cost);
         return scheduled.send(request, () -> budget.giveBack(cost));
     }
 
@@ -164,7 +164,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private PartitionSender senderFor(Message message, int size) {
-        PartitionSender[] senders = lanes.senders();
+        PartitionSender[] senders = pipelines.senders();
         int partition = message.partition().orElseGet(() -> choose(message.record(), size, senders.length));
         if (partition >= senders.length) {
             throw Errors.noPartition(config.topic(), partition, senders.length);
@@ -178,12 +178,12 @@ public final class Producer implements AutoCloseable {
                 : keyless.choose(size, partitions);
     }
 
-    private void takeRoom(int bytes) {
+    private void reserveMemory(int bytes) {
         if (budget.tryTake(bytes)) {
             return;
         }
         try {
-            boolean mayWait = !lanes.isOnLoop();
+            boolean mayWait = !pipelines.isOnLoop();
             if (!budget.take(bytes, mayWait ? config.blockMax() : Duration.ZERO)) {
                 throw Errors.bufferFull(config.bufferBytesMax());
             }
@@ -195,7 +195,7 @@ public final class Producer implements AutoCloseable {
 
     /** Returns the number of partitions that the topic had when the producer last opened a stream. */
     public int partitions() {
-        return lanes.senders().length;
+        return pipelines.senders().length;
     }
 
     /**
@@ -213,7 +213,7 @@ public final class Producer implements AutoCloseable {
      * @throws IllegalStateException if called from one of this producer's callbacks, which would deadlock
      */
     public void flush() {
-        if (lanes.isInCallback()) {
+        if (pipelines.isInCallback()) {
             throw new IllegalStateException(
                     "flush() in a send callback would wait for that callback; join the futures of the messages instead");
         }
@@ -221,7 +221,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private CompletableFuture<Void> allCompleted() {
-        return CompletableFuture.allOf(lanes.flush(), scheduled.flush());
+        return CompletableFuture.allOf(pipelines.flush(), scheduled.flush());
     }
 
     /** Calls {@link #close(Duration)} with the delivery timeout. */
@@ -240,11 +240,11 @@ public final class Producer implements AutoCloseable {
     public void close(Duration atMost) {
         isClosed = true;
         MqException closed = Errors.closed("the producer");
-        for (PartitionSender sender : lanes.senders()) {
+        for (PartitionSender sender : pipelines.senders()) {
             sender.queue().close(closed);
         }
         budget.close();
-        if (lanes.isInCallback()) {
+        if (pipelines.isInCallback()) {
             // Do not block, because the flush would wait for the callback that is calling this method.
             var unused = allCompleted()
                     .orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS)
@@ -263,7 +263,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private void shutDown(MqException reason) {
-        lanes.shutDownSoon(reason);
+        pipelines.shutDownSoon(reason);
         onClose.run();
     }
 }

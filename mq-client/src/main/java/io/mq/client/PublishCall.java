@@ -10,7 +10,7 @@ import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
 
 /** A single {@code PublishStream} gRPC call. Confined to the event loop. */
-final class PublishCall extends ClientCall.Listener<PublishStreamResponse> implements LastingStream.Call {
+final class PublishCall extends ClientCall.Listener<PublishStreamResponse> implements ReconnectingStream.Call {
 
     /**
      * The number of bytes that gRPC may queue for sending. This is about two batches, so one is sent while the next is

@@ -38,7 +38,7 @@ final class PublishPipeline implements PublishSession.Owner {
     private final BuilderPool builders;
     private final PublishSession session;
     private final DeliveryReports reports;
-    private final SenderLine line = new SenderLine();
+    private final ReadySenders readyQueue = new ReadySenders();
     private final FramesInFlight frames = new FramesInFlight();
 
     /** The backoff for resending a failed frame on the same stream. */
@@ -72,9 +72,9 @@ final class PublishPipeline implements PublishSession.Owner {
         this.connection = connection;
         this.budget = budget;
         this.builders = builders;
-        ProducerLives lives =
-                config.producerId().isPresent() ? ProducerLives.ofGivenNumber() : ProducerLives.ofNewNumber();
-        this.session = new PublishSession(config.topic(), producerId, lives, shard, connection, this);
+        ProducerEpochTracker epochs =
+                config.producerId().isPresent() ? ProducerEpochTracker.ofGivenNumber() : ProducerEpochTracker.ofNewNumber();
+        this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = new DeliveryReports(budget, connection.callbacks());
         this.retry = connection.backoff();
     }
@@ -123,7 +123,7 @@ final class PublishPipeline implements PublishSession.Owner {
         }
         for (PartitionSender sender : senders) {
             sender.resume(next[sender.partition()]);
-            line.enter(sender);
+            readyQueue.enter(sender);
         }
         pump();
     }
@@ -154,13 +154,13 @@ final class PublishPipeline implements PublishSession.Owner {
 
     /** Notifies the event loop that the partition has messages to send. Thread-safe. */
     void wake(PartitionSender sender) {
-        if (line.wake(sender)) {
+        if (readyQueue.wake(sender)) {
             connection.loop().later(this::takeWoken);
         }
     }
 
     private void takeWoken() {
-        line.enterWoken();
+        readyQueue.enterWoken();
         pump();
     }
 
@@ -170,19 +170,19 @@ final class PublishPipeline implements PublishSession.Owner {
     }
 
     private void pump() {
-        PartitionSender sender = line.first();
+        PartitionSender sender = readyQueue.first();
         while (sender != null && session.isReady()) {
             PendingBatch batch = sender.next();
             if (batch == null) {
-                line.removeFirst();
+                readyQueue.removeFirst();
             } else if (frames.hasRoomFor(batch)) {
-                line.rotate();
+                readyQueue.rotate();
                 send(sender, batch);
             } else {
                 sender.giveBack(batch);
                 return;
             }
-            sender = line.first();
+            sender = readyQueue.first();
         }
     }
 
@@ -266,7 +266,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 pause(sender, why.retryAfter().orElseGet(retry::next));
             }
         }
-        line.enter(sender);
+        readyQueue.enter(sender);
         pump();
     }
 
@@ -274,7 +274,7 @@ final class PublishPipeline implements PublishSession.Owner {
         sender.setPausing(true);
         session.whileStreaming(howLong, () -> {
             sender.setPausing(false);
-            line.enter(sender);
+            readyQueue.enter(sender);
             pump();
         });
     }
@@ -296,13 +296,13 @@ final class PublishPipeline implements PublishSession.Owner {
                                 : Errors.notSent(config.deliveryTimeout()));
             }
             if (!old.isEmpty()) {
-                line.enter(sender);
+                readyQueue.enter(sender);
             }
         }
         if (uncertain && session.isStreaming()) {
             session.restart("timed out waiting for the result of a frame");
         } else {
-            line.all().forEach(this::proceed);
+            readyQueue.all().forEach(this::proceed);
         }
     }
 

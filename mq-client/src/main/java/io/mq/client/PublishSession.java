@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Confined to the event loop.
  */
-final class PublishSession implements PublishCall.Owner, LastingStream.Owner<PublishCall> {
+final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owner<PublishCall> {
 
     /** Receives the session's events on the event loop. */
     interface Owner {
@@ -32,27 +32,27 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
     }
 
     private final PublishStreamInit init;
-    private final ProducerLives lives;
+    private final ProducerEpochTracker epochs;
     private final Connection connection;
     private final Owner owner;
-    private final LastingStream<PublishCall> stream;
+    private final ReconnectingStream<PublishCall> stream;
 
     /**
      * Creates a session without opening a stream.
      *
-     * @param lives the epoch state of the producer id; unused if the id is 0, which means that the producer is not
+     * @param epochs the epoch state of the producer id; unused if the id is 0, which means that the producer is not
      *     idempotent
      */
-    PublishSession(String topic, long producerId, ProducerLives lives, int shard, Connection connection, Owner owner) {
+    PublishSession(String topic, long producerId, ProducerEpochTracker epochs, int shard, Connection connection, Owner owner) {
         this.init = PublishStreamInit.newBuilder()
                 .setTopic(topic)
                 .setProducerId(producerId)
                 .setShard(shard)
                 .build();
-        this.lives = lives;
+        this.epochs = epochs;
         this.connection = connection;
         this.owner = owner;
-        this.stream = new LastingStream<>(connection, this);
+        this.stream = new ReconnectingStream<>(connection, this);
     }
 
     /** Returns a future that completes when the first stream opens, and fails if none opens. Thread-safe. */
@@ -75,7 +75,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
     public void start(PublishCall call) {
         PublishStreamInit.Builder opening = init.toBuilder().setGatherResults(true);
         if (init.getProducerId() != 0) {
-            lives.follow(opening);
+            epochs.follow(opening);
         }
         call.start(opening.build());
     }
@@ -88,7 +88,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
     @Override
     public void opened(PublishCall from, PublishStreamReady ready) {
         if (from == stream.present()) {
-            lives.begun(ready.getProducerEpoch());
+            epochs.begun(ready.getProducerEpoch());
             stream.opened(() -> owner.opened(ready));
         }
     }
@@ -112,7 +112,7 @@ final class PublishSession implements PublishCall.Owner, LastingStream.Owner<Pub
         if (from != stream.present()) {
             return;
         }
-        if (Errors.isRetryable(why.code()) || lives.isOvertaken(why) || stream.isSignInOver(why)) {
+        if (Errors.isRetryable(why.code()) || epochs.isOvertaken(why) || stream.isSignInOver(why)) {
             stream.lost(why);
         } else {
             owner.ended(why);

@@ -19,12 +19,12 @@ final class ReceiveBuffer {
 
     private final ConsumerLock lock;
     private final Assignments assignments;
-    private final ReadyLine line;
+    private final ReadyPartitions readyQueue;
 
-    ReceiveBuffer(ConsumerLock lock, Assignments assignments, ReadyLine line) {
+    ReceiveBuffer(ConsumerLock lock, Assignments assignments, ReadyPartitions readyQueue) {
         this.lock = lock;
         this.assignments = assignments;
-        this.line = line;
+        this.readyQueue = readyQueue;
     }
 
     // ---- receiving
@@ -34,7 +34,7 @@ final class ReceiveBuffer {
      *
      * @param credit the credit counter of the stream on which the batches arrived
      */
-    void receive(ReceivedBatches batches, TakenCredit credit) {
+    void receive(ReceivedBatches batches, CreditTracker credit) {
         lock.change(() -> {
             AssignedPartition present = assignments.assigned(batches.partition());
             if (present == null || present.revoked || present.generation != batches.generation()) {
@@ -50,7 +50,7 @@ final class ReceiveBuffer {
             partition.received.addAll(batches.batches());
             partition.receivedBytes += batches.bytes();
             partition.receivedMessages += batches.messages();
-            line.enter(partition);
+            readyQueue.enter(partition);
         });
     }
 
@@ -77,7 +77,7 @@ final class ReceiveBuffer {
     /**
      * Returns whether a stream's paused partitions may keep their buffered batches plus the given additional amount.
      */
-    private boolean mayPausedKeep(TakenCredit credit, long moreMessages, long moreBytes) {
+    private boolean mayPausedKeep(CreditTracker credit, long moreMessages, long moreBytes) {
         List<AssignedPartition> paused =
                 sharing(credit).filter(partition -> partition.paused).toList();
         return credit.canSpare(
@@ -91,7 +91,7 @@ final class ReceiveBuffer {
                                 .sum());
     }
 
-    private Stream<AssignedPartition> sharing(TakenCredit credit) {
+    private Stream<AssignedPartition> sharing(CreditTracker credit) {
         return assignments.all().stream().filter(partition -> partition.credit == credit);
     }
 
@@ -103,7 +103,7 @@ final class ReceiveBuffer {
         lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
     }
 
-    private void makeRoom(TakenCredit credit) {
+    private void makeRoom(CreditTracker credit) {
         if (mayPausedKeep(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
             return;
         }
@@ -124,15 +124,15 @@ final class ReceiveBuffer {
      * @throws MqException if the batch fails its checksum
      */
     ConsumedBatch take(int messagesMax) {
-        AssignedPartition next = lock.get(line::poll);
+        AssignedPartition next = lock.get(readyQueue::poll);
         while (next != null) {
             AssignedPartition partition = next;
             ConsumedBatch taken = take(partition, messagesMax);
-            lock.run(() -> line.enter(partition));
+            lock.run(() -> readyQueue.enter(partition));
             if (taken != null) {
                 return taken;
             }
-            next = lock.get(line::poll);
+            next = lock.get(readyQueue::poll);
         }
         return null;
     }

@@ -31,7 +31,7 @@ final class Route {
     private final Channels channels;
     private final ClientLoop loop;
 
-    private final Set<Traveller> travellers = new LinkedHashSet<>();
+    private final Set<RouteListener> routeListeners = new LinkedHashSet<>();
 
     /** For each unreachable address, the {@link System#nanoTime} at which it may be tried again. */
     private final Map<String, Long> unreachable = new HashMap<>();
@@ -51,7 +51,7 @@ final class Route {
 
     /** A long-lived stream that is notified when the route changes, so that it can follow the leader. */
     @FunctionalInterface
-    interface Traveller {
+    interface RouteListener {
 
         /**
          * Moves the stream to the route's current {@link #channel}, unless it already uses that channel.
@@ -79,12 +79,12 @@ final class Route {
         return present;
     }
 
-    void add(Traveller traveller) {
-        travellers.add(traveller);
+    void add(RouteListener routeListener) {
+        routeListeners.add(routeListener);
     }
 
-    void remove(Traveller traveller) {
-        travellers.remove(traveller);
+    void remove(RouteListener routeListener) {
+        routeListeners.remove(routeListener);
     }
 
     /** Runs the task once a channel has been chosen, or after {@link #FIRST_WAIT} at the latest. */
@@ -165,12 +165,12 @@ final class Route {
     private void use(ManagedChannel channel) {
         present = channel;
         known();
-        List.copyOf(travellers).forEach(traveller -> traveller.reroute(null));
+        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(null));
     }
 
     /** Restarts the streams that use the bootstrap channel, because its server has stopped responding. */
     void leaveAny() {
-        List.copyOf(travellers).forEach(traveller -> traveller.reroute(any));
+        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(any));
     }
 
     /** Switches new calls back to the bootstrap channel, and returns the direct channel that was in use. */

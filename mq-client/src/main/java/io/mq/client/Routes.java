@@ -28,7 +28,7 @@ final class Routes {
     /**
      * The routes to the group coordinators, by group name. A consumer without a group uses the name of its first topic.
      */
-    private final Map<String, Route> homes = new HashMap<>();
+    private final Map<String, Route> coordinators = new HashMap<>();
 
     /** The latest leader update from a server, or null before the first update. */
     private Leader latest;
@@ -68,9 +68,9 @@ final class Routes {
      * @param name the group's name, or the consumer's first topic if it has no group
      */
     Route ofConsumers(String name) {
-        return homes.computeIfAbsent(name, home -> {
+        return coordinators.computeIfAbsent(name, coordinator -> {
             Route route = new Route(any, channels, loop);
-            begin(route, homeOf(home));
+            begin(route, coordinatorShardOf(coordinator));
             return route;
         });
     }
@@ -84,8 +84,8 @@ final class Routes {
     }
 
     /** Returns the shard whose leader coordinates the named group; see {@link Leader#getSpreadsReaders}. */
-    private int homeOf(String name) {
-        return spreadsReaders() ? Partitioner.homeOf(name, 1 + latest.getOthersCount()) : 0;
+    private int coordinatorShardOf(String name) {
+        return spreadsReaders() ? Partitioner.coordinatorShardOf(name, 1 + latest.getOthersCount()) : 0;
     }
 
     /** Returns whether consumers should read each partition directly from the leader of its shard. */
@@ -98,7 +98,7 @@ final class Routes {
         for (int shard = 0; shard < all.size(); shard++) {
             tell(all.get(shard), shard);
         }
-        homes.forEach((name, route) -> tell(route, homeOf(name)));
+        coordinators.forEach((name, route) -> tell(route, coordinatorShardOf(name)));
     }
 
     /**
@@ -135,6 +135,6 @@ final class Routes {
     }
 
     private List<Route> everyRoute() {
-        return Stream.concat(all.stream(), homes.values().stream()).toList();
+        return Stream.concat(all.stream(), coordinators.values().stream()).toList();
     }
 }

@@ -17,11 +17,11 @@ public final class SettleException extends RuntimeException {
     /** The length to which the server truncates a reason. */
     private static final int REASON_CHARS_MAX = 1000;
 
-    private final Settlement verdict;
+    private final Settlement settlement;
 
-    private SettleException(Settlement.Builder verdict) {
-        super(verdict.getAction() + " " + verdict.getReason(), null, false, false);
-        this.verdict = verdict.build();
+    private SettleException(Settlement.Builder settlement) {
+        super(settlement.getAction() + " " + settlement.getReason(), null, false, false);
+        this.settlement = settlement.build();
     }
 
     /**
@@ -29,7 +29,7 @@ public final class SettleException extends RuntimeException {
      * attempts left.
      */
     public static SettleException nack(String reason) {
-        return new SettleException(verdict(Action.NACK, reason));
+        return new SettleException(settlement(Action.NACK, reason));
     }
 
     /**
@@ -42,19 +42,19 @@ public final class SettleException extends RuntimeException {
         Arguments.require(
                 !delay.isNegative() && delay.compareTo(DELAY_MAX) <= 0,
                 "delay is " + delay + ", expected 0 to 366 days");
-        return new SettleException(verdict(Action.NACK, reason).setDelay(Times.toProto(delay)));
+        return new SettleException(settlement(Action.NACK, reason).setDelay(Times.toProto(delay)));
     }
 
     /** Returns an exception that dead-letters the message immediately, without further attempts. */
     public static SettleException reject(String reason) {
-        return new SettleException(verdict(Action.REJECT, reason));
+        return new SettleException(settlement(Action.REJECT, reason));
     }
 
     /**
      * Returns an exception that parks the message until it is freed, redriven or skipped through {@link QueueAdmin}.
      */
     public static SettleException park(String reason) {
-        return new SettleException(verdict(Action.PARK, reason));
+        return new SettleException(settlement(Action.PARK, reason));
     }
 
     /**
@@ -62,7 +62,7 @@ public final class SettleException extends RuntimeException {
      * immediately, and may be delivered to the same worker.
      */
     public static SettleException release() {
-        return new SettleException(verdict(Action.RELEASE, ""));
+        return new SettleException(settlement(Action.RELEASE, ""));
     }
 
     /**
@@ -70,7 +70,7 @@ public final class SettleException extends RuntimeException {
      *
      * @param reason the reason, which may be null because callers often pass an exception's message
      */
-    private static Settlement.Builder verdict(Action action, String reason) {
+    private static Settlement.Builder settlement(Action action, String reason) {
         String text = Objects.requireNonNullElse(reason, "");
         return Settlement.newBuilder()
                 .setAction(action)
@@ -82,7 +82,7 @@ public final class SettleException extends RuntimeException {
      *
      * @hidden for internal use only
      */
-    public Settlement verdict() {
-        return verdict;
+    public Settlement settlement() {
+        return settlement;
     }
 }

@@ -42,7 +42,7 @@ final class Settler {
     }
 
     /** The settlements and renewals that wait to be sent for one partition. */
-    private final class Line {
+    private final class PendingSettlements {
         final NavigableSet<Lease> waiting = new TreeSet<>(Comparator.comparingLong(lease -> lease.number));
         final Backoff retry = connection.backoff();
 
@@ -50,7 +50,7 @@ final class Settler {
         boolean busy;
     }
 
-    private record Frame(Line line, List<Lease> leases, Settlements settlements, long sentNanos) {
+    private record Frame(PendingSettlements line, List<Lease> leases, Settlements settlements, long sentNanos) {
 
         boolean isRenewal(int index) {
             return settlements.getSettlements(index).getAction() == Action.RENEW;
@@ -60,10 +60,10 @@ final class Settler {
     private final Connection connection;
     private final Owner owner;
     private final Runnable onRetry;
-    private final Map<Integer, Line> lines = new HashMap<>();
+    private final Map<Integer, PendingSettlements> lines = new HashMap<>();
 
     /** The partitions that have something to send and are not busy. */
-    private final Set<Line> due = new LinkedHashSet<>();
+    private final Set<PendingSettlements> due = new LinkedHashSet<>();
 
     /** The frames in flight, keyed by the lease token of their first settlement. */
     private final Map<String, Frame> unanswered = new HashMap<>();
@@ -83,10 +83,10 @@ final class Settler {
      * Queues a lease. Its settlement is sent if it has one when the frame is built, and otherwise a renewal is sent.
      */
     void add(Lease lease) {
-        Line line = lines.computeIfAbsent(lease.message.partition(), partition -> new Line());
-        line.waiting.add(lease);
-        if (!line.busy) {
-            due.add(line);
+        PendingSettlements queue = lines.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
+        queue.waiting.add(lease);
+        if (!queue.busy) {
+            due.add(queue);
         }
     }
 
@@ -97,33 +97,33 @@ final class Settler {
     int send(ConsumeCall call) {
         List<Frame> frames = due.stream().map(Settler::nextFrame).toList();
         due.clear();
-        int verdicts = 0;
+        int settlements = 0;
         for (Frame frame : frames) {
             unanswered.put(frame.leases.get(0).token, frame);
             for (Lease lease : frame.leases) {
-                if (lease.verdict != null && !lease.verdictSent) {
-                    lease.verdictSent = true;
-                    verdicts++;
+                if (lease.settlement != null && !lease.settlementSent) {
+                    lease.settlementSent = true;
+                    settlements++;
                 }
             }
         }
         frames.forEach(frame -> call.send(frame.settlements));
-        return verdicts;
+        return settlements;
     }
 
-    private static Frame nextFrame(Line line) {
+    private static Frame nextFrame(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
         Settlements.Builder settlements = Settlements.newBuilder();
         int bytes = 0;
-        while (!line.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
-            Lease lease = line.waiting.pollFirst();
+        while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
+            Lease lease = queue.waiting.pollFirst();
             Settlement settlement = lease.toSettlement();
             leases.add(lease);
             settlements.addSettlements(settlement);
             bytes += settlement.getSerializedSize();
         }
-        line.busy = true;
-        return new Frame(line, leases, settlements.build(), System.nanoTime());
+        queue.busy = true;
+        return new Frame(queue, leases, settlements.build(), System.nanoTime());
     }
 
     void answered(SettleResponse answer) {
@@ -180,10 +180,10 @@ final class Settler {
         frame.line.waiting.add(lease);
     }
 
-    private void free(Line line) {
-        line.busy = false;
-        if (!line.waiting.isEmpty()) {
-            due.add(line);
+    private void free(PendingSettlements queue) {
+        queue.busy = false;
+        if (!queue.waiting.isEmpty()) {
+            due.add(queue);
         }
     }
 }

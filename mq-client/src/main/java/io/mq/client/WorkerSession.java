@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Confined to the event loop, except for methods marked as thread-safe.
  */
-final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<ConsumeCall> {
+final class WorkerSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall> {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
 
@@ -40,8 +40,8 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
 
     private final WorkerConfig config;
     private final Connection connection;
-    private final LastingStream<ConsumeCall> stream;
-    private final SilenceWatch silence;
+    private final ReconnectingStream<ConsumeCall> stream;
+    private final HeartbeatMonitor silence;
     private final ListenerThreads threads;
     private final SettlementReports reports;
     private final HeldLeases leases;
@@ -59,8 +59,8 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
     WorkerSession(WorkerConfig config, QueueListener listener, Connection connection) {
         this.config = config;
         this.connection = connection;
-        this.stream = new LastingStream<>(connection, this);
-        this.silence = new SilenceWatch(connection.loop(), stream);
+        this.stream = new ReconnectingStream<>(connection, this);
+        this.silence = new HeartbeatMonitor(connection.loop(), stream);
         this.threads = new ListenerThreads(
                 listener, config.concurrency(), () -> connection.loop().later(this::advance));
         this.reports = new SettlementReports(config.settlementListener(), connection.callbacks());
@@ -122,7 +122,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         consumerId = ready.getConsumerId();
         silence.start(ready);
         renewInherited();
-        giveCredit(stream.present(), config.prefetch() - leases.countWithoutVerdictSent(), CREDIT_BYTES);
+        giveCredit(stream.present(), config.prefetch() - leases.countWithoutSettlementSent(), CREDIT_BYTES);
     }
 
     private void renewInherited() {
@@ -158,7 +158,7 @@ final class WorkerSession implements ConsumeCall.Owner, LastingStream.Owner<Cons
         if (stream.isClosed()) {
             return;
         }
-        leases.collectVerdicts();
+        leases.collectSettlements();
         if (stream.isOpen()) {
             ConsumeCall call = stream.present();
             giveCredit(call, leases.settler().send(call), 0);

@@ -83,7 +83,7 @@ class AddressListTest {
     }
 
     @Test
-    void addressThatRefusesIsPassedOver() {
+    void refusingAddressIsSkipped() {
         try (DeadAddress dead = new DeadAddress();
                 MqClient client = client(dead, second.address())) {
             assertWorks(client);
@@ -92,7 +92,7 @@ class AddressListTest {
 
     @Test
     @Tag("slow")
-    void addressThatIsSilentIsPassedOverWithinTheDeadline() {
+    void silentAddressIsSkippedWithinTheDeadline() {
         try (SilentAddress silent = new SilentAddress();
                 MqClient client = client(silent, second.address())) {
             assertWorks(client);
@@ -100,7 +100,7 @@ class AddressListTest {
     }
 
     @Test
-    void hostThatNobodyKnowsIsPassedOver() {
+    void unknownHostIsSkipped() {
         try (MqClient client = client("no..where:1", second.address())) {
             assertWorks(client);
         }

@@ -273,7 +273,7 @@ class ConsumerTest {
 
     /** The checksums match but the records are malformed, so refetching the batch would loop forever. */
     @Test
-    void whatNobodyCanReadIsPassedOver() {
+    void malformedBatchIsSkipped() {
         store(0, 0, 2);
         broker.store(0, CompressedDamage.CUT_SHORT.batch(Compression.ZSTD));
         broker.store(0, CompressedDamage.RECORD_THAT_IS_NONE.batch(Compression.LZ4));

@@ -105,7 +105,7 @@ class ExamplesTest {
                 .algorithm("EC")
                 .bits(256)
                 .build();
-        FakeGate gate = new FakeGate(SignIn.basic("alice", password));
+        FakeAuthInterceptor gate = new FakeAuthInterceptor(AuthCredentials.basic("alice", password));
         try (FakeServer server = FakeServer.start(
                         gate.before(broker.service()),
                         0,

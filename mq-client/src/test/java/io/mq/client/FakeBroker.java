@@ -44,10 +44,10 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     private final Map<Long, Integer> epochs = new HashMap<>();
     private final Map<Long, FakePublishStream> publishStreams = new HashMap<>();
     private final Queue<Runnable> heldAnswers = new ArrayDeque<>();
-    private final Queue<OpeningFate> openingFates = new ArrayDeque<>();
+    private final Queue<OpeningOutcome> openingFates = new ArrayDeque<>();
     private final Queue<Runnable> lateOpenings = new ArrayDeque<>();
     private final FakeGroups groups = new FakeGroups(this);
-    private Function<io.mq.proto.PublishFrame, FrameFate> fates = frame -> FrameFate.STORE;
+    private Function<io.mq.proto.PublishFrame, FrameOutcome> fates = frame -> FrameOutcome.STORE;
     private boolean holdsAnswers;
     private int framesSeen;
     private int streamsSeen;
@@ -103,11 +103,11 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         return groups;
     }
 
-    synchronized void setFates(Function<io.mq.proto.PublishFrame, FrameFate> chosen) {
+    synchronized void setFates(Function<io.mq.proto.PublishFrame, FrameOutcome> chosen) {
         fates = chosen;
     }
 
-    synchronized FrameFate fateOf(io.mq.proto.PublishFrame frame) {
+    synchronized FrameOutcome outcomeOf(io.mq.proto.PublishFrame frame) {
         framesSeen++;
         return fates.apply(frame);
     }
@@ -169,7 +169,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     }
 
     /** How the broker handles a request to open a stream. */
-    enum OpeningFate {
+    enum OpeningOutcome {
         ANSWERED,
         /** The request is processed, but the response is lost. */
         LOST,
@@ -178,12 +178,12 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     }
 
     /** Sets how the next requests to open a stream are handled, in order. */
-    synchronized void setOpeningFates(OpeningFate... next) {
+    synchronized void setOpeningOutcomes(OpeningOutcome... next) {
         openingFates.addAll(List.of(next));
     }
 
-    synchronized OpeningFate fateOfOpening() {
-        return openingFates.isEmpty() ? OpeningFate.ANSWERED : openingFates.remove();
+    synchronized OpeningOutcome outcomeOfOpening() {
+        return openingFates.isEmpty() ? OpeningOutcome.ANSWERED : openingFates.remove();
     }
 
     synchronized void carryOutLater(FakePublishStream stream, PublishStreamInit init) {

@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.mq.batch.BatchParser;
 import io.mq.batch.ProtoInput;
 import io.mq.batch.RecordBatch;
-import io.mq.client.FakeBroker.OpeningFate;
+import io.mq.client.FakeBroker.OpeningOutcome;
 import io.mq.proto.Duplicate;
 import io.mq.proto.Durability;
 import io.mq.proto.Failed;
@@ -27,7 +27,7 @@ import java.util.Optional;
 final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
 
     private static final Failed IN_DOUBT =
-            new FrameFate.Fail(4, MqException.OUTCOME_UNKNOWN, true, Duration.ofMillis(1)).toProto();
+            new FrameOutcome.Fail(4, MqException.OUTCOME_UNKNOWN, true, Duration.ofMillis(1)).toProto();
 
     private final FakeBroker broker;
     private final StreamObserver<PublishStreamResponse> answers;
@@ -64,8 +64,8 @@ final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
             end(FakeErrors.of(Status.NOT_FOUND, "TOPIC_NOT_FOUND"));
             return;
         }
-        OpeningFate fate = broker.fateOfOpening();
-        if (fate == OpeningFate.LATE) {
+        OpeningOutcome outcome = broker.outcomeOfOpening();
+        if (outcome == OpeningOutcome.LATE) {
             broker.carryOutLater(this, init);
             end(FakeErrors.of(Status.UNAVAILABLE, "SHUTTING_DOWN"));
             return;
@@ -76,7 +76,7 @@ final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
             end(e);
             return;
         }
-        if (fate == OpeningFate.LOST) {
+        if (outcome == OpeningOutcome.LOST) {
             end(FakeErrors.of(Status.UNAVAILABLE, "SHUTTING_DOWN"));
             return;
         }
@@ -97,29 +97,29 @@ final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
     }
 
     private void take(io.mq.proto.PublishFrame frame) {
-        FrameFate fate = broker.fateOf(frame);
-        if (fate instanceof FrameFate.Break) {
+        FrameOutcome outcome = broker.outcomeOf(frame);
+        if (outcome instanceof FrameOutcome.Break) {
             end(FakeErrors.of(Status.UNAVAILABLE, "SHUTTING_DOWN"));
-        } else if (fate instanceof FrameFate.StoreAndBreak) {
+        } else if (outcome instanceof FrameOutcome.StoreAndBreak) {
             store(frame);
             end(FakeErrors.of(Status.UNAVAILABLE, "SHUTTING_DOWN"));
-        } else if (fate instanceof FrameFate.StoreAndKeepSilent) {
+        } else if (outcome instanceof FrameOutcome.StoreAndKeepSilent) {
             store(frame);
-        } else if (fate instanceof FrameFate.Doubt doubt) {
+        } else if (outcome instanceof FrameOutcome.Doubt doubt) {
             if (doubt.isStored()) {
                 store(frame);
             }
             answer(frame, FrameResult.newBuilder().setFailed(IN_DOUBT));
-        } else if (fate instanceof FrameFate.Fail fail) {
+        } else if (outcome instanceof FrameOutcome.Fail fail) {
             answer(frame, FrameResult.newBuilder().setFailed(fail.toProto()));
-        } else if (fate instanceof FrameFate.Store) {
+        } else if (outcome instanceof FrameOutcome.Store) {
             answer(frame, store(frame));
         }
     }
 
     private FrameResult.Builder store(io.mq.proto.PublishFrame frame) {
         RecordBatch batch = parse(frame);
-        batch.requireSound(broker.batchBytesMax, broker.batchBytesMax);
+        batch.requireValid(broker.batchBytesMax, broker.batchBytesMax);
         FakeLog log = broker.log(topic, frame.getPartition());
         if (batch.producerId() != producerId || batch.producerEpoch() != epoch) {
             return failed(3, "INVALID_BATCH", "producer %d epoch %d".formatted(batch.producerId(), epoch));

@@ -31,9 +31,9 @@ class ProducerChaosTest {
         int partitions = 1 + random.nextInt(3);
         try (FakeBroker broker = FakeBroker.start(partitions);
                 MqClient client = broker.client()) {
-            Random fate = new Random(random.nextLong());
+            Random outcome = new Random(random.nextLong());
             int trouble = 2 + random.nextInt(20);
-            broker.setFates(frame -> choose(fate, trouble));
+            broker.setFates(frame -> choose(outcome, trouble));
             broker.windowBytes = 2000L + random.nextInt(20_000);
             Producer producer = client.producer(ProducerConfig.builder(TOPIC)
                     .batchBytesMax(1024 + random.nextInt(2000))
@@ -56,20 +56,20 @@ class ProducerChaosTest {
         }
     }
 
-    private static FrameFate choose(Random random, int trouble) {
+    private static FrameOutcome choose(Random random, int trouble) {
         if (random.nextInt(trouble) != 0) {
-            return FrameFate.STORE;
+            return FrameOutcome.STORE;
         }
         return switch (random.nextInt(5)) {
-            case 0 -> new FrameFate.Break();
-            case 1 -> new FrameFate.StoreAndBreak();
-            case 2 -> FrameFate.REFUSE;
+            case 0 -> new FrameOutcome.Break();
+            case 1 -> new FrameOutcome.StoreAndBreak();
+            case 2 -> FrameOutcome.REFUSE;
             // An unknown outcome is injected less often, because the client backs off before it opens another stream.
             case 3 ->
                 random.nextInt(4) == 0
-                        ? new FrameFate.Doubt(random.nextBoolean())
-                        : new FrameFate.Fail(14, "JOURNAL_FAILED", true, Duration.ofMillis(random.nextInt(3)));
-            default -> FrameFate.BUSY;
+                        ? new FrameOutcome.Doubt(random.nextBoolean())
+                        : new FrameOutcome.Fail(14, "JOURNAL_FAILED", true, Duration.ofMillis(random.nextInt(3)));
+            default -> FrameOutcome.BUSY;
         };
     }
 

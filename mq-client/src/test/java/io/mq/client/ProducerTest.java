@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
 import io.mq.batch.Compression;
-import io.mq.client.FakeBroker.OpeningFate;
+import io.mq.client.FakeBroker.OpeningOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +133,7 @@ class ProducerTest {
         AtomicLong bytes = new AtomicLong();
         broker.setFates(frame -> {
             bytes.addAndGet(frame.getBatch().getSerializedSize());
-            return FrameFate.STORE;
+            return FrameOutcome.STORE;
         });
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         broker.hold();
@@ -271,7 +271,7 @@ class ProducerTest {
     void frameThatFailsForNowKeepsItsPlace() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<Long> failOnce = new ArrayList<>(List.of(2L, 3L, 5L));
-        broker.setFates(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameFate.BUSY : FrameFate.STORE);
+        broker.setFates(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
         send(producer, 0, 1000);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
@@ -281,8 +281,8 @@ class ProducerTest {
     @Test
     void frameInDoubtIsNotStoredTwiceWhereTheStreamBreaksBeforeItIsSentAgain() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
-        List<FrameFate> first = new ArrayList<>(List.of(new FrameFate.Doubt(true), new FrameFate.Break()));
-        broker.setFates(frame -> first.isEmpty() ? FrameFate.STORE : first.remove(0));
+        List<FrameOutcome> first = new ArrayList<>(List.of(new FrameOutcome.Doubt(true), new FrameOutcome.Break()));
+        broker.setFates(frame -> first.isEmpty() ? FrameOutcome.STORE : first.remove(0));
         List<CompletableFuture<Published>> futures = send(producer, 0, 500);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 500));
@@ -290,12 +290,12 @@ class ProducerTest {
     }
 
     /** Returns a handler that rejects every frame containing one of these payloads. */
-    private static Function<io.mq.proto.PublishFrame, FrameFate> refusing(String... payloads) {
+    private static Function<io.mq.proto.PublishFrame, FrameOutcome> refusing(String... payloads) {
         Set<String> refused = Set.of(payloads);
         return frame ->
                 FakeLog.payloadsOf(FakePublishStream.parse(frame)).stream().anyMatch(refused::contains)
-                        ? FrameFate.REFUSE
-                        : FrameFate.STORE;
+                        ? FrameOutcome.REFUSE
+                        : FrameOutcome.STORE;
     }
 
     private static List<String> without(List<String> all, String... some) {
@@ -361,8 +361,8 @@ class ProducerTest {
     @Test
     void refusedMessageWhoseFollowersWereCutOffLeavesNoHole() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
-        Function<io.mq.proto.PublishFrame, FrameFate> refusing = refusing("m90");
-        broker.setFates(frame -> frame.getFrameId() == 4 ? new FrameFate.Break() : refusing.apply(frame));
+        Function<io.mq.proto.PublishFrame, FrameOutcome> refusing = refusing("m90");
+        broker.setFates(frame -> frame.getFrameId() == 4 ? new FrameOutcome.Break() : refusing.apply(frame));
         send(producer, 0, 1000);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(without(numbered(0, 1000), "m90"));
@@ -384,12 +384,12 @@ class ProducerTest {
 
     @Test
     void streamThatBeginsWhenItWasGivenUpOnDoesNotEndTheNext() throws Exception {
-        broker.setOpeningFates(OpeningFate.LATE);
+        broker.setOpeningOutcomes(OpeningOutcome.LATE);
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 3);
         producer.flush();
         assertThat(broker.isRefusedWhenCarriedOutLate()).isTrue();
-        broker.setOpeningFates(OpeningFate.LATE);
+        broker.setOpeningOutcomes(OpeningOutcome.LATE);
         broker.breakStreams();
         send(producer, 3, 6).forEach(CompletableFuture::join);
         assertThat(broker.isRefusedWhenCarriedOutLate()).isTrue();
@@ -399,10 +399,10 @@ class ProducerTest {
 
     @Test
     void streamsWhoseBeginningsAreNotAnsweredAreFollowed() {
-        broker.setOpeningFates(OpeningFate.LOST);
+        broker.setOpeningOutcomes(OpeningOutcome.LOST);
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 3).forEach(CompletableFuture::join);
-        broker.setOpeningFates(OpeningFate.LOST, OpeningFate.LOST);
+        broker.setOpeningOutcomes(OpeningOutcome.LOST, OpeningOutcome.LOST);
         broker.breakStreams();
         send(producer, 3, 6).forEach(CompletableFuture::join);
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 6));
@@ -410,7 +410,7 @@ class ProducerTest {
 
     /** Otherwise the two producers would fence each other forever. */
     @Test
-    void producerWhoseNumberAnotherHasTakenMeanwhileEnds() throws Exception {
+    void producerStopsIfAnotherHasTakenItsId() throws Exception {
         ProducerConfig config = config().producerId(7).build();
         Producer first = client.producer(config);
         send(first, 0, 3).forEach(CompletableFuture::join);
@@ -441,7 +441,7 @@ class ProducerTest {
     void unansweredMessageFailsWithAnUnknownOutcomeAndThoseBehindItGoOn() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameFate.StoreAndKeepSilent() : FrameFate.STORE);
+        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
         CompletableFuture<Published> silent = send(producer, 0, 1).get(0);
         assertThat(failureOf(silent).reason()).isEqualTo(MqException.OUTCOME_UNKNOWN);
         assertThat(failureOf(silent).isOutcomeUnknown()).isTrue();
@@ -453,7 +453,7 @@ class ProducerTest {
     void lostFrameThatWasGivenUpLeavesNoHole() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameFate.KeepSilent() : FrameFate.STORE);
+        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.KeepSilent() : FrameOutcome.STORE);
         CompletableFuture<Published> lost = send(producer, 0, 1).get(0);
         assertThat(failureOf(lost).isOutcomeUnknown()).isTrue();
         send(producer, 1, 10).forEach(CompletableFuture::join);

@@ -25,7 +25,7 @@ class QueueAdminTest extends WithRealBroker {
     }
 
     @SuppressWarnings("try") // The worker only has to run.
-    private void bury(String... payloads) {
+    private void publishAndReject(String... payloads) {
         publish(payloads);
         try (QueueWorker worker = work(config(), message -> {
             throw SettleException.reject("no address");
@@ -62,7 +62,7 @@ class QueueAdminTest extends WithRealBroker {
 
     @Test
     void deadLettersAreFoundEditedSkippedAndRedriven() {
-        bury("k:to bob", "to eve", "to ann");
+        publishAndReject("k:to bob", "to eve", "to ann");
 
         QueuedMessage dead =
                 queue.search(DeliveryState.DEAD, "bob", "").join().items().get(0);
@@ -87,7 +87,7 @@ class QueueAdminTest extends WithRealBroker {
 
     @Test
     void manyDeadLettersComeInPagesAndTheirRedriveCanBeSteered() {
-        bury(IntStream.range(0, 130).mapToObj(Integer::toString).toArray(String[]::new));
+        publishAndReject(IntStream.range(0, 130).mapToObj(Integer::toString).toArray(String[]::new));
         String next = queue.list(DeliveryState.DEAD, "").join().nextToken().orElseThrow();
         assertThat(queue.list(DeliveryState.DEAD, next).join().items()).hasSize(30);
 

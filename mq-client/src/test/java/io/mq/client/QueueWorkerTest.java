@@ -192,7 +192,7 @@ class QueueWorkerTest extends WithRealBroker {
             Instant end = explain(1).until().orElseThrow();
 
             relay.cut();
-            relay.mend();
+            relay.resume();
 
             soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST?"));
             assertThat(explain(1).until().orElseThrow()).as("renewed at once").isAfter(end);
@@ -223,11 +223,11 @@ class QueueWorkerTest extends WithRealBroker {
             }
 
             if (!finishesMeanwhile) {
-                relay.mend();
+                relay.resume();
                 soon(() -> assertThat(running.get().isLeaseLost()).isTrue());
             }
             goOn.countDown();
-            relay.mend();
+            relay.resume();
             publish("d");
 
             soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST", "d DONE"));

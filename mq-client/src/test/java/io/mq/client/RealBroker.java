@@ -11,7 +11,7 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.session.Audit;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
@@ -52,7 +52,7 @@ final class RealBroker {
                 broker,
                 SessionConfig.from(all),
                 tls.peers()::isNode,
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 Audit.NONE,
                 SessionPlatform.real());
         server = GrpcServer.start(GrpcConfig.from(all), broker, sessions, tls);

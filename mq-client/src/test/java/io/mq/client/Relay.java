@@ -65,7 +65,7 @@ final class Relay implements AutoCloseable {
         losesAnswers = true;
     }
 
-    /** Closes all connections, and rejects new ones until {@link #mend} is called. */
+    /** Closes all connections, and rejects new ones until {@link #resume} is called. */
     synchronized void cut() throws IOException {
         isCut = true;
         for (Socket socket : sockets) {
@@ -74,7 +74,7 @@ final class Relay implements AutoCloseable {
         losesAnswers = false;
     }
 
-    synchronized void mend() {
+    synchronized void resume() {
         isCut = false;
     }
 

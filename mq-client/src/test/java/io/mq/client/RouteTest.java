@@ -208,12 +208,12 @@ class RouteTest {
 
     /** Fencing a producer id in one shard must not fence the streams in another shard. */
     @Test
-    void eachShardKnowsTheProducerByANumberOfItsOwn() {
-        assertThat(PublishLanes.idIn(42, 0)).isEqualTo(42);
-        assertThat(PublishLanes.idIn(0, 3)).isZero();
-        assertThat(IntStream.range(0, 64).mapToObj(shard -> PublishLanes.idIn(42, shard)))
+    void producerHasADifferentIdInEachShard() {
+        assertThat(ShardPipelines.idIn(42, 0)).isEqualTo(42);
+        assertThat(ShardPipelines.idIn(0, 3)).isZero();
+        assertThat(IntStream.range(0, 64).mapToObj(shard -> ShardPipelines.idIn(42, shard)))
                 .doesNotHaveDuplicates()
                 .doesNotContain(0L);
-        assertThat(PublishLanes.idIn(42, 3)).isEqualTo(PublishLanes.idIn(42, 3));
+        assertThat(ShardPipelines.idIn(42, 3)).isEqualTo(ShardPipelines.idIn(42, 3));
     }
 }

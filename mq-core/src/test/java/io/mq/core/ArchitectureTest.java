@@ -28,19 +28,19 @@ import java.util.stream.Stream;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule errorKnowsNobody = arrows("error");
+    static final ArchRule errorKnowsNobody = mayDependOn("error");
 
     @ArchTest
-    static final ArchRule fileKnowsNobody = arrows("file");
+    static final ArchRule fileKnowsNobody = mayDependOn("file");
 
     @ArchTest
-    static final ArchRule messageKnowsErrors = arrows("message", "error");
+    static final ArchRule messageKnowsErrors = mayDependOn("message", "error");
 
     @ArchTest
-    static final ArchRule configKnowsWhatItConfigures = arrows("config", "message", "access", "error");
+    static final ArchRule configKnowsWhatItConfigures = mayDependOn("config", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule memoryKnowsItsSettings = arrows("memory", "config", "error");
+    static final ArchRule memoryKnowsItsSettings = mayDependOn("memory", "config", "error");
 
     @ArchTest
     static final ArchRule accessKnowsNames = classes()
@@ -51,51 +51,51 @@ class ArchitectureTest {
                     "java..", pattern("access"), pattern("message"), pattern("error"), "at.favre.lib.crypto.bcrypt..");
 
     @ArchTest
-    static final ArchRule commandKnowsMessages = arrows("command", "message", "access", "error");
+    static final ArchRule commandKnowsMessages = mayDependOn("command", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule sealKnowsKeysAndWhereTheyComeFrom = arrows("encryption", "config", "message", "file", "error");
+    static final ArchRule encryptionKnowsKeysAndWhereTheyComeFrom = mayDependOn("encryption", "config", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule journalKnowsCommands = arrows("journal", "command", "file", "error");
+    static final ArchRule journalKnowsCommands = mayDependOn("journal", "command", "file", "error");
 
     @ArchTest
-    static final ArchRule storageKnowsMessages = arrows("storage", "message", "file", "error");
+    static final ArchRule storageKnowsMessages = mayDependOn("storage", "message", "file", "error");
 
     @ArchTest
     static final ArchRule stateKnowsStorageAndCommands =
-            arrows("state", "backlog", "filter", "storage", "command", "message", "access", "file", "error");
+            mayDependOn("state", "backlog", "filter", "storage", "command", "message", "access", "file", "error");
 
     @ArchTest
     static final ArchRule checkpointKnowsStateStorageAndJournal =
-            arrows("checkpoint", "state", "storage", "journal", "command", "message", "file");
+            mayDependOn("checkpoint", "state", "storage", "journal", "command", "message", "file");
 
     @ArchTest
     static final ArchRule deliveryKnowsState =
-            arrows("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
+            mayDependOn("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule placementKnowsNobody = arrows("placement");
+    static final ArchRule placementKnowsNobody = mayDependOn("placement");
 
     @ArchTest
-    static final ArchRule filterKnowsErrors = arrows("filter", "error");
+    static final ArchRule filterKnowsErrors = mayDependOn("filter", "error");
 
     @ArchTest
-    static final ArchRule backlogKnowsCommandsAndNoDisk = arrows("backlog", "command", "message");
+    static final ArchRule backlogKnowsCommandsAndNoDisk = mayDependOn("backlog", "command", "message");
 
     @ArchTest
     static final ArchRule queueKnowsStateAndDelivery =
-            arrows("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
+            mayDependOn("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
 
     @ArchTest
     static final ArchRule searchKnowsStateAndDelivery =
-            arrows("search", "delivery", "state", "filter", "storage", "message", "error");
+            mayDependOn("search", "delivery", "state", "filter", "storage", "message", "error");
 
     @ArchTest
-    static final ArchRule overviewKnowsFiguresAndNoDisk = arrows("overview", "queue", "cluster", "message", "error");
+    static final ArchRule overviewKnowsStatisticsAndNoDisk = mayDependOn("overview", "queue", "cluster", "message", "error");
 
     @ArchTest
-    static final ArchRule clusterKnowsErrors = arrows("cluster", "error");
+    static final ArchRule clusterKnowsErrors = mayDependOn("cluster", "error");
 
     @ArchTest
     static final ArchRule tlsKnowsItsSettings = noClasses()
@@ -177,7 +177,7 @@ class ArchitectureTest {
     static final ArchRule nobodyMakesRandomness = noClasses().should().callConstructor(Random.class);
 
     /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */
-    private static ArchRule arrows(String from, String... to) {
+    private static ArchRule mayDependOn(String from, String... to) {
         String[] allowed = Stream.concat(
                         Stream.of("java..", "javax.crypto..", "io.mq.batch..", pattern("memory"), pattern(from)),
                         Stream.of(to).map(ArchitectureTest::pattern))
@@ -189,8 +189,8 @@ class ArchitectureTest {
                 .resideInAnyPackage(allowed);
     }
 
-    private static String pattern(String room) {
-        return "io.mq.core." + room + "..";
+    private static String pattern(String packageName) {
+        return "io.mq.core." + packageName + "..";
     }
 
     private static DescribedPredicate<JavaMethodCall> target(String method, Class<?> owner) {

@@ -66,14 +66,14 @@ class ArchiveIT {
         assertThat(shell.run("mq bench produce --server $GRPC --rate 100 --seconds 1 --warm-up 0"))
                 .contains("produce");
         assertThat(shell.run("mq chaos --help")).contains("--rounds");
-        assertThat(shell.refusal("mq bench peers")).contains("in a checkout");
+        assertThat(shell.runExpectingFailure("mq bench peers")).contains("in a checkout");
     }
 
     @Test
-    void secondCommandLoadsItsClassesFromTheArchiveThatTheFirstHasOrdered() throws IOException {
+    void secondCommandUsesTheClassArchive() throws IOException {
         // Java 17 omits jars from the CDS archive if their path contains a space.
         shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
-        await().atMost(Shell.PATIENCE)
+        await().atMost(Shell.TIMEOUT)
                 .until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
 
         assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load plain/bin/mq --version"))

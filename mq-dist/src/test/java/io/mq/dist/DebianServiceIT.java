@@ -40,7 +40,7 @@ class DebianServiceIT {
         try (Job service = debian.startService()) {
             service.awaitGreeting();
             // The upgrade succeeds once the node is the leader, and enables queue groups.
-            await().atMost(Shell.PATIENCE)
+            await().atMost(Shell.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> shell.run("admin cluster upgrade --yes"));
             shell.run("admin topic create jobs; admin group create workers --queue; admin publish jobs hello");

@@ -171,7 +171,7 @@ class LauncherIT {
     void javaThatIsTooOldIsNamed(String version) throws IOException {
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
 
-        assertThat(shell.refusal("usr/bin/mq status")).contains("bin/java is too old", "JAVA_HOME");
+        assertThat(shell.runExpectingFailure("usr/bin/mq status")).contains("bin/java is too old", "JAVA_HOME");
     }
 
     @ParameterizedTest
@@ -186,10 +186,10 @@ class LauncherIT {
     }
 
     @Test
-    void whoMayNotWriteTheServicesDirectoryNeedsOneOfTheirOwn() throws IOException {
+    void unprivilegedUserNeedsOwnDataDirectory() throws IOException {
         Files.delete(home.resolve("var/lib/mq"));
 
-        assertThat(shell.refusal("usr/bin/mq secure")).contains("sudo", "--data-dir");
+        assertThat(shell.runExpectingFailure("usr/bin/mq secure")).contains("sudo", "--data-dir");
         assertThat(shell.run("usr/bin/mq secure --data-dir=mine")).startsWith("data=|");
     }
 }

@@ -18,7 +18,7 @@ final class Shell {
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
 
     /** The timeout for commands. It is three times a node's startup time on a heavily loaded machine. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path home;
     private final Map<String, String> environment = new HashMap<>(System.getenv());
@@ -29,12 +29,12 @@ final class Shell {
     /** A command that may still run. Closing kills it. */
     record Job(Process process, Path output, Path errors) implements AutoCloseable {
         Outcome end() throws IOException {
-            await().pollInterval(Duration.ofMillis(10)).atMost(PATIENCE).until(() -> !process.isAlive());
+            await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT).until(() -> !process.isAlive());
             return new Outcome(process.exitValue(), Files.readString(output), Files.readString(errors));
         }
 
         void awaitGreeting() throws IOException {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
             assertThat(process.isAlive())
                     .as("the node runs: %s", Files.readString(errors))
@@ -102,7 +102,7 @@ final class Shell {
     }
 
     /** Runs a script, asserts that it fails, and returns its standard error. */
-    String refusal(String script) throws IOException {
+    String runExpectingFailure(String script) throws IOException {
         Outcome outcome = attempt(script);
         assertThat(outcome.status()).as("%s%n%s", script, outcome).isNotZero();
         return outcome.errors();

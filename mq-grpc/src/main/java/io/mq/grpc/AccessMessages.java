@@ -2,7 +2,7 @@ package io.mq.grpc;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Subject;
@@ -77,13 +77,13 @@ final class AccessMessages {
     }
 
     static io.mq.core.access.Quota quota(Quota quota) {
-        Map<Bound, Long> bounds = Arrays.stream(Bound.values())
+        Map<QuotaLimit, Long> bounds = Arrays.stream(QuotaLimit.values())
                 .filter(bound -> quota.hasField(field(bound)))
                 .collect(Collectors.toMap(bound -> bound, bound -> (Long) quota.getField(field(bound))));
         return new io.mq.core.access.Quota(subject(quota.getUser(), quota.getRole()), bounds);
     }
 
-    private static FieldDescriptor field(Bound bound) {
+    private static FieldDescriptor field(QuotaLimit bound) {
         int number = switch (bound) {
             case PUBLISH_BYTES -> Quota.PUBLISH_BYTES_FIELD_NUMBER;
             case CONSUME_BYTES -> Quota.CONSUME_BYTES_FIELD_NUMBER;

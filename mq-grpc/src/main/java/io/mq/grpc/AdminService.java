@@ -60,16 +60,16 @@ final class AdminService extends AdminServiceImplBase {
     private final String nodeId;
     private final String version;
     private final InstantSource clock;
-    private final SignedCalls calls;
-    private final Answers answers;
+    private final AuthInterceptor calls;
+    private final UnaryResponder responses;
     private final LeaderWatches leaderWatches;
 
-    AdminService(Broker broker, InstantSource clock, Answers answers, LeaderWatches leaderWatches, SignedCalls calls) {
+    AdminService(Broker broker, InstantSource clock, UnaryResponder responses, LeaderWatches leaderWatches, AuthInterceptor calls) {
         this.nodeId = broker.status().nodeId();
         this.version = broker.status().version();
         this.clock = clock;
         this.calls = calls;
-        this.answers = answers;
+        this.responses = responses;
         this.leaderWatches = leaderWatches;
     }
 
@@ -93,27 +93,27 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().describeCluster(), ClusterMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().describeCluster(), ClusterMessages::toProto);
     }
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().drainNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().drainNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().resumeNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().resumeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().removeNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().removeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall().transferLeader(request.getShard(), request.getNodeId()),
                 ClusterMessages::toProto);
@@ -121,33 +121,33 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().finishUpgrade(), ClusterMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().finishUpgrade(), ClusterMessages::toProto);
     }
 
     @Override
     public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().shredTopic(request.getName()), TopicMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().shredTopic(request.getName()), TopicMessages::toProto);
     }
 
     @Override
     public void describeCaller(DescribeCallerRequest request, StreamObserver<Caller> caller) {
-        caller.onNext(AccessMessages.toProto(calls.ofCurrentCall().grant().caller()));
+        caller.onNext(AccessMessages.toProto(calls.ofCurrentCall().authorizer().caller()));
         caller.onCompleted();
     }
 
     @Override
     public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> caller) {
         AccessAdministration access = calls.ofCurrentCall().access();
-        answers.compute(caller, () -> {
-            ListUsersResponse.Builder answer = ListUsersResponse.newBuilder();
-            access.users().forEach(user -> answer.addUsers(AccessMessages.toProto(user)));
-            return answer.build();
+        responses.compute(caller, () -> {
+            ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
+            access.users().forEach(user -> response.addUsers(AccessMessages.toProto(user)));
+            return response.build();
         });
     }
 
     @Override
     public void createUser(CreateUserRequest request, StreamObserver<User> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
@@ -160,7 +160,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void alterUser(AlterUserRequest request, StreamObserver<User> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
@@ -176,7 +176,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall().access().deleteUser(request.getName()),
                 done -> DeleteUserResponse.getDefaultInstance());
@@ -185,17 +185,17 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void listAccessRules(ListAccessRulesRequest request, StreamObserver<ListAccessRulesResponse> caller) {
         AccessAdministration access = calls.ofCurrentCall().access();
-        answers.compute(caller, () -> {
-            ListAccessRulesResponse.Builder answer = ListAccessRulesResponse.newBuilder();
-            access.rules().forEach(rule -> answer.addRules(AccessMessages.toProto(rule)));
-            return answer.build();
+        responses.compute(caller, () -> {
+            ListAccessRulesResponse.Builder response = ListAccessRulesResponse.newBuilder();
+            access.rules().forEach(rule -> response.addRules(AccessMessages.toProto(rule)));
+            return response.build();
         });
     }
 
     @Override
     public void addAccessRule(AddAccessRuleRequest request, StreamObserver<AccessRule> caller) {
         AccessRule rule = request.getRule();
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
@@ -208,7 +208,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void deleteAccessRule(DeleteAccessRuleRequest request, StreamObserver<DeleteAccessRuleResponse> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall().access().deleteRule(request.getId()),
                 done -> DeleteAccessRuleResponse.getDefaultInstance());
@@ -217,16 +217,16 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void listQuotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> caller) {
         AccessAdministration access = calls.ofCurrentCall().access();
-        answers.compute(caller, () -> {
-            ListQuotasResponse.Builder answer = ListQuotasResponse.newBuilder();
-            access.quotas().forEach(quota -> answer.addQuotas(AccessMessages.toProto(quota)));
-            return answer.build();
+        responses.compute(caller, () -> {
+            ListQuotasResponse.Builder response = ListQuotasResponse.newBuilder();
+            access.quotas().forEach(quota -> response.addQuotas(AccessMessages.toProto(quota)));
+            return response.build();
         });
     }
 
     @Override
     public void setQuota(SetQuotaRequest request, StreamObserver<Quota> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall().access().setQuota(AccessMessages.quota(request.getQuota())),
                 AccessMessages::toProto);
@@ -234,7 +234,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void deleteQuota(DeleteQuotaRequest request, StreamObserver<DeleteQuotaResponse> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
@@ -245,16 +245,16 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> caller) {
         AccessAdministration access = calls.ofCurrentCall().access();
-        answers.compute(caller, () -> {
-            ListTokensResponse.Builder answer = ListTokensResponse.newBuilder();
-            access.tokens().forEach(token -> answer.addTokens(AccessMessages.toProto(token)));
-            return answer.build();
+        responses.compute(caller, () -> {
+            ListTokensResponse.Builder response = ListTokensResponse.newBuilder();
+            access.tokens().forEach(token -> response.addTokens(AccessMessages.toProto(token)));
+            return response.build();
         });
     }
 
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall()
                         .access()
@@ -272,7 +272,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void deleteToken(DeleteTokenRequest request, StreamObserver<DeleteTokenResponse> caller) {
-        answers.send(
+        responses.send(
                 caller,
                 () -> calls.ofCurrentCall().access().deleteToken(request.getId()),
                 done -> DeleteTokenResponse.getDefaultInstance());
@@ -281,7 +281,7 @@ final class AdminService extends AdminServiceImplBase {
     @Override
     public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> caller) {
         AccessAdministration access = calls.ofCurrentCall().access();
-        answers.compute(
+        responses.compute(
                 caller,
                 () -> AccessMessages.toProto(access.explain(
                         request.getUser().isEmpty() ? Optional.empty() : Optional.of(request.getUser()),
@@ -291,7 +291,7 @@ final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void listAuditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> caller) {
-        answers.send(caller, () -> calls.ofCurrentCall().access().audit(request.getLimit()), AccessMessages::toProto);
+        responses.send(caller, () -> calls.ofCurrentCall().access().audit(request.getLimit()), AccessMessages::toProto);
     }
 
     private PingResponse echo(PingRequest request) {

@@ -7,7 +7,7 @@ import io.mq.core.queue.Explanation;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.ListQueuedMessagesRequest;
@@ -62,38 +62,38 @@ final class BacklogMessages {
     }
 
     static QueuedMessage toProto(ListedMessage listed) {
-        QueuedMessage.Builder answer = QueuedMessage.newBuilder()
+        QueuedMessage.Builder response = QueuedMessage.newBuilder()
                 .setMessage(QueueMessages.toProto(listed.message()))
                 .setExplanation(toProto(listed.explanation()));
         listed.original().map(RecordMessages::content).ifPresent(original -> {
-            answer.getOriginalBuilder()
+            response.getOriginalBuilder()
                     .setPayload(original.getPayload())
                     .putAllHeaders(original.getHeadersMap())
                     .setUnknownFields(original.getUnknownFields());
             if (original.hasKey()) {
-                answer.getOriginalBuilder().setKey(original.getKey());
+                response.getOriginalBuilder().setKey(original.getKey());
             }
         });
-        return answer.build();
+        return response.build();
     }
 
     static io.mq.proto.Explanation toProto(Explanation explanation) {
-        var answer = io.mq.proto.Explanation.newBuilder()
+        var response = io.mq.proto.Explanation.newBuilder()
                 .setState(io.mq.proto.DeliveryState.valueOf(explanation.state().name()))
                 .setText(explanation.text())
                 .setAttempts(explanation.attempts())
                 .setReason(explanation.reason());
-        explanation.consumerId().ifPresent(answer::setConsumerId);
-        explanation.until().map(Times::toProto).ifPresent(answer::setUntil);
-        explanation.since().map(Times::toProto).ifPresent(answer::setSince);
-        explanation.behindOffset().ifPresent(answer::setBehindOffset);
-        explanation.cause().map(Object::toString).ifPresent(answer::setCause);
+        explanation.consumerId().ifPresent(response::setConsumerId);
+        explanation.until().map(Times::toProto).ifPresent(response::setUntil);
+        explanation.since().map(Times::toProto).ifPresent(response::setSince);
+        explanation.behindOffset().ifPresent(response::setBehindOffset);
+        explanation.cause().map(Object::toString).ifPresent(response::setCause);
         explanation
                 .deadLetter()
-                .ifPresent(place -> answer.getDeadLetterBuilder()
+                .ifPresent(place -> response.getDeadLetterBuilder()
                         .setPartition(place.partition())
                         .setOffset(place.offset()));
-        return answer.build();
+        return response.build();
     }
 
     static io.mq.proto.RedriveProgress toProto(RedriveProgress progress) {
@@ -105,7 +105,7 @@ final class BacklogMessages {
                 .build();
     }
 
-    static io.mq.proto.QueueFigures toProto(QueueFigures queue) {
+    static io.mq.proto.QueueFigures toProto(QueueStatistics queue) {
         return io.mq.proto.QueueFigures.newBuilder()
                 .setTopic(queue.topic())
                 .setReady(queue.count(DeliveryState.READY))

@@ -23,25 +23,25 @@ import io.mq.proto.PublishStreamResponse;
 final class BatchCalls {
 
     private final Broker broker;
-    private final SignedCalls calls;
-    private final Homes homes;
-    private final Answers answers;
+    private final AuthInterceptor calls;
+    private final GroupCoordinators coordinators;
+    private final UnaryResponder responses;
     private final EventLoops loops;
-    private final FrameShares shares = new FrameShares();
+    private final InFlightFrameLimit shares = new InFlightFrameLimit();
     private final ConsumeConfig consumeConfig;
     private final OpenStreams<PublishStream> streams = new OpenStreams<>();
 
     BatchCalls(
             Broker broker,
-            SignedCalls calls,
-            Homes homes,
-            Answers answers,
+            AuthInterceptor calls,
+            GroupCoordinators coordinators,
+            UnaryResponder responses,
             EventLoops loops,
             ConsumeConfig consumeConfig) {
         this.broker = broker;
         this.calls = calls;
-        this.homes = homes;
-        this.answers = answers;
+        this.coordinators = coordinators;
+        this.responses = responses;
         this.loops = loops;
         this.consumeConfig = consumeConfig;
     }
@@ -62,40 +62,40 @@ final class BatchCalls {
                 .replace(
                         MessageQueueServiceGrpc.getConsumeMethod(),
                         ProtoUtils.marshaller(ConsumeRequest.getDefaultInstance()),
-                        RawAnswer.marshaller(),
+                        RawResponse.marshaller(),
                         ServerCalls.asyncBidiStreamingCall(this::consume))
                 .replace(
                         MessageQueueServiceGrpc.getFetchMethod(),
                         ProtoUtils.marshaller(FetchRequest.getDefaultInstance()),
-                        RawAnswer.marshaller(),
+                        RawResponse.marshaller(),
                         ServerCalls.asyncUnaryCall(this::fetch))
                 .build();
     }
 
-    private StreamObserver<ConsumeRequest> consume(StreamObserver<RawAnswer> caller) {
-        ServerCallStreamObserver<RawAnswer> call = (ServerCallStreamObserver<RawAnswer>) caller;
+    private StreamObserver<ConsumeRequest> consume(StreamObserver<RawResponse> caller) {
+        ServerCallStreamObserver<RawResponse> call = (ServerCallStreamObserver<RawResponse>) caller;
         Session session = calls.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
-        Outlet outlet = Outlets.ofCurrentCall();
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         return new ConsumeCall(
                 call,
-                new ConsumeStream(session, homes, call, consumeConfig, client, outlet, loops.ifCurrent()),
-                () -> new QueueStream(session, call, outlet, loops.near(), consumeConfig, client));
+                new ConsumeStream(session, coordinators, call, consumeConfig, client, outbound, loops.ifCurrent()),
+                () -> new QueueStream(session, call, outbound, loops.near(), consumeConfig, client));
     }
 
-    private void fetch(FetchRequest request, StreamObserver<RawAnswer> caller) {
+    private void fetch(FetchRequest request, StreamObserver<RawResponse> caller) {
         Session session = calls.ofCurrentCall();
-        Outlet outlet = Outlets.ofCurrentCall();
-        ServerCallStreamObserver<RawAnswer> call = (ServerCallStreamObserver<RawAnswer>) caller;
-        call.setOnCloseHandler(outlet::end);
-        call.setOnCancelHandler(outlet::end);
-        answers.send(
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
+        ServerCallStreamObserver<RawResponse> call = (ServerCallStreamObserver<RawResponse>) caller;
+        call.setOnCloseHandler(outbound::end);
+        call.setOnCancelHandler(outbound::end);
+        responses.send(
                 caller,
                 () -> {
                     FetchMessages.requireValid(request);
                     int bytesMax = Math.min(
-                            FetchMessages.bytesMax(request), outlet.isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
-                    return outlet.read(
+                            FetchMessages.bytesMax(request), outbound.isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
+                    return outbound.read(
                             () -> session.fetchBatches(
                                     request.getTopic(),
                                     request.getPartition(),
@@ -103,7 +103,7 @@ final class BatchCalls {
                                     bytesMax,
                                     FetchMessages.wait(request)),
                             fetched -> fetched.batches().remaining(),
-                            answers.loop());
+                            responses.loop());
                 },
                 FetchMessages::toProto);
     }
@@ -124,10 +124,10 @@ final class BatchCalls {
 
     private void publishBatch(ReceivedFrame frame, StreamObserver<PublishBatchResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller,
                 () -> {
-                    session.requireRoomToPublish();
+                    session.requirePublishQuota();
                     return session.publishBatch(
                             frame.topic(),
                             frame.partition(),

@@ -13,20 +13,20 @@ final class CallSubscriber implements MessageSubscriber {
 
     private final ServerCallStreamObserver<Message> call;
     private final Optional<Executor> socket;
-    private final Outlet outlet;
-    private final LargeMessages large;
-    private final ConsumerPace pace;
+    private final OutboundFlow outbound;
+    private final LargeMessageTracker large;
+    private final ConsumerThrottle pace;
 
     /** @param socket the event loop of the call's connection */
     CallSubscriber(
             ServerCallStreamObserver<Message> call,
             Optional<Executor> socket,
-            Outlet outlet,
-            LargeMessages large,
-            ConsumerPace pace) {
+            OutboundFlow outbound,
+            LargeMessageTracker large,
+            ConsumerThrottle pace) {
         this.call = call;
         this.socket = socket;
-        this.outlet = outlet;
+        this.outbound = outbound;
         this.large = large;
         this.pace = pace;
     }
@@ -38,24 +38,24 @@ final class CallSubscriber implements MessageSubscriber {
 
     @Override
     public boolean isReady() {
-        return outlet.isFree() && !pace.isPausing() && call.isReady();
+        return outbound.isFree() && !pace.isPausing() && call.isReady();
     }
 
     @Override
     public boolean isHeldUp() {
-        return outlet.isWaiting();
+        return outbound.isWaiting();
     }
 
     @Override
-    public boolean hasRoom(int bytes) {
-        return outlet.hasRoom(bytes);
+    public boolean canAccept(int bytes) {
+        return outbound.tryReserve(bytes);
     }
 
     @Override
     public void deliver(Delivery delivery) {
         Message message = RecordMessages.toProto(delivery);
         large.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
-        outlet.send(() -> call.onNext(message));
+        outbound.send(() -> call.onNext(message));
         pace.sent(1, delivery.record().remaining());
     }
 

@@ -6,21 +6,21 @@ import io.grpc.ServerTransportFilter;
 import io.mq.core.session.ClientConnection;
 import java.util.Optional;
 
-/** Attaches authentication state to each connection: a {@link ClientConnection} and a {@link GuessWatch}. */
+/** Attaches authentication state to each connection: a {@link ClientConnection} and a {@link ConnectionLoginThrottle}. */
 final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
 
-    private static final Attributes.Key<Optional<GuessWatch>> WATCH = Attributes.Key.create("mq-guess-watch");
+    private static final Attributes.Key<Optional<ConnectionLoginThrottle>> WATCH = Attributes.Key.create("mq-guess-watch");
 
-    private final Outlets outlets;
+    private final OutboundFlowInterceptor outboundFlows;
 
-    ClientConnections(Outlets outlets) {
-        this.outlets = outlets;
+    ClientConnections(OutboundFlowInterceptor outboundFlows) {
+        this.outboundFlows = outboundFlows;
     }
 
     /** Returns the connection's login throttle, or empty if the connection closed before it became ready. */
-    static Optional<GuessWatch> watchOf(ServerCall<?, ?> call) {
+    static Optional<ConnectionLoginThrottle> watchOf(ServerCall<?, ?> call) {
         return call.getAttributes().get(WATCH);
     }
 
@@ -32,7 +32,7 @@ final class ClientConnections extends ServerTransportFilter {
     public Attributes transportReady(Attributes attributes) {
         return attributes.toBuilder()
                 .set(KEY, new ClientConnection())
-                .set(WATCH, outlets.socket(attributes).map(GuessWatch::new))
+                .set(WATCH, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
                 .build();
     }
 

@@ -19,13 +19,13 @@ import java.util.function.Function;
 final class ClientStreams {
 
     private final Channel connection;
-    private final SendRoom.Connection room;
+    private final LargeSendBudget.Connection budget;
 
     /** Null until the connection's first call that may send large messages. */
-    private Http2Connection.PropertyKey outletKey;
+    private Http2Connection.PropertyKey outboundKey;
 
-    ClientStreams(Channel connection, SendRoom.Connection room) {
-        this.room = room;
+    ClientStreams(Channel connection, LargeSendBudget.Connection budget) {
+        this.budget = budget;
         this.connection = connection;
     }
 
@@ -35,18 +35,18 @@ final class ClientStreams {
      * @param opener receives an action that resets the call's stream. Closing the call with a status would not free
      *     memory, because the status is queued behind the message that the client is not reading.
      */
-    Outlet open(Function<Runnable, Outlet> opener) {
+    OutboundFlow open(Function<Runnable, OutboundFlow> opener) {
         ChannelHandlerContext context = connection.pipeline().context(Http2ConnectionHandler.class);
         Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
-        if (outletKey == null) {
-            outletKey = http2.connection().newKey();
-            http2.decoder().frameListener(new Takings(http2));
+        if (outboundKey == null) {
+            outboundKey = http2.connection().newKey();
+            http2.decoder().frameListener(new WindowUpdateListener(http2));
         }
         // gRPC starts a call while it reads the call's headers, so the newest stream belongs to this call.
         int stream = http2.connection().remote().lastStreamCreated();
-        Outlet outlet = opener.apply(() -> connection.eventLoop().execute(() -> reset(context, http2, stream)));
-        http2.connection().stream(stream).setProperty(outletKey, outlet);
-        return outlet;
+        OutboundFlow outbound = opener.apply(() -> connection.eventLoop().execute(() -> reset(context, http2, stream)));
+        http2.connection().stream(stream).setProperty(outboundKey, outbound);
+        return outbound;
     }
 
     private static void reset(ChannelHandlerContext context, Http2ConnectionHandler http2, int stream) {
@@ -55,11 +55,11 @@ final class ClientStreams {
     }
 
     /** Listens for HTTP/2 window updates, which show that the client has read data from a stream. */
-    private final class Takings extends Http2FrameListenerDecorator {
+    private final class WindowUpdateListener extends Http2FrameListenerDecorator {
 
         private final Http2Connection streams;
 
-        Takings(Http2ConnectionHandler http2) {
+        WindowUpdateListener(Http2ConnectionHandler http2) {
             super(http2.decoder().frameListener());
             this.streams = http2.connection();
         }
@@ -67,16 +67,16 @@ final class ClientStreams {
         @Override
         public void onWindowUpdateRead(ChannelHandlerContext context, int id, int bytes) throws Http2Exception {
             Http2Stream stream = streams.stream(id);
-            Outlet outlet = stream == null ? null : stream.getProperty(outletKey);
-            if (outlet != null) {
-                outlet.moved();
+            OutboundFlow outbound = stream == null ? null : stream.getProperty(outboundKey);
+            if (outbound != null) {
+                outbound.moved();
             }
             super.onWindowUpdateRead(context, id, bytes);
         }
     }
 
-    SendRoom.Connection room() {
-        return room;
+    LargeSendBudget.Connection budget() {
+        return budget;
     }
 
     Channel socket() {

@@ -25,7 +25,7 @@ final class ConsumeCall implements StreamObserver<ConsumeRequest> {
     private final Supplier<QueueStream> queue;
     private Mode mode;
 
-    ConsumeCall(ServerCallStreamObserver<RawAnswer> call, ConsumeStream log, Supplier<QueueStream> queue) {
+    ConsumeCall(ServerCallStreamObserver<RawResponse> call, ConsumeStream log, Supplier<QueueStream> queue) {
         this.log = log;
         this.queue = queue;
         this.mode = log;

@@ -4,10 +4,10 @@ import static io.mq.core.message.Bounds.invalid;
 
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.DeliveryAttempts;
-import io.mq.core.delivery.Duty;
+import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
-import io.mq.core.delivery.Tenure;
+import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
@@ -52,7 +52,7 @@ final class ConsumeMessages {
                 "ack_mode",
                 "must be LOG or unset; only Consume also accepts QUEUE");
         var start = StartPositions.of("start", init.getStart());
-        String home = RequestAddress.of(init).home();
+        String coordinator = RequestAddress.of(init).coordinatorKey();
         return init.getTopicsList().stream()
                 .map(topic -> new SubscribeRequest(
                         topic,
@@ -61,8 +61,8 @@ final class ConsumeMessages {
                         client,
                         OptionalInt.empty(),
                         start,
-                        home,
-                        Duty.WHOLE))
+                        coordinator,
+                        DeliveryRole.WHOLE))
                 .toList();
     }
 
@@ -90,7 +90,7 @@ final class ConsumeMessages {
                 .build();
     }
 
-    static RawAnswer batches(PartitionSlice slice) {
+    static RawResponse batches(PartitionSlice slice) {
         ByteBuffer bytes = slice.bytes();
         return () -> StoredBatches.field(ConsumeResponse.BATCHES_FIELD_NUMBER, bytes, out -> {
             out.writeString(Batches.TOPIC_FIELD_NUMBER, slice.topic().name());
@@ -100,14 +100,14 @@ final class ConsumeMessages {
         });
     }
 
-    static ConsumeResponse assigned(Tenure tenure, List<DeliveryAttempts.Run> sentBefore) {
-        int partition = tenure.partition().partition();
+    static ConsumeResponse assigned(SubscriberAssignment assignment, List<DeliveryAttempts.Run> sentBefore) {
+        int partition = assignment.partition().partition();
         Assigned.Builder assigned = Assigned.newBuilder()
-                .setTopic(tenure.topic().name())
+                .setTopic(assignment.topic().name())
                 .setPartition(partition)
-                .setGeneration(tenure.generation())
-                .setOffset(tenure.position())
-                .setShard(tenure.topic().shardOf(partition));
+                .setGeneration(assignment.generation())
+                .setOffset(assignment.position())
+                .setShard(assignment.topic().shardOf(partition));
         sentBefore.forEach(run -> assigned.addSentBefore(
                 OffsetRange.newBuilder().setStartOffset(run.from()).setEndOffset(run.to())));
         return ConsumeResponse.newBuilder().setAssigned(assigned).build();
@@ -122,27 +122,27 @@ final class ConsumeMessages {
                 .build();
     }
 
-    static RawAnswer committed(ConsumeCommit commit, Committed committed, Throwable failure) {
-        io.mq.proto.Committed.Builder answer = io.mq.proto.Committed.newBuilder()
+    static RawResponse committed(ConsumeCommit commit, Committed committed, Throwable failure) {
+        io.mq.proto.Committed.Builder response = io.mq.proto.Committed.newBuilder()
                 .setTopic(commit.getTopic())
                 .setPartition(commit.getPartition())
                 .setGeneration(commit.getGeneration())
                 .setOffset(commit.getOffset());
         if (failure == null) {
-            answer.setCommittedOffset(committed.offset());
+            response.setCommittedOffset(committed.offset());
         } else {
-            answer.setFailed(StatusMapping.toFailed(failure));
+            response.setFailed(StatusMapping.toFailed(failure));
         }
-        return RawAnswer.of(ConsumeResponse.newBuilder().setCommitted(answer).build());
+        return RawResponse.of(ConsumeResponse.newBuilder().setCommitted(response).build());
     }
 
-    static RawAnswer heartbeat(Map<String, Map<PartitionId, Long>> ends) {
+    static RawResponse heartbeat(Map<String, Map<PartitionId, Long>> ends) {
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder();
         ends.forEach((topic, byPartition) ->
                 byPartition.forEach((partition, end) -> heartbeat.addEnds(PartitionEnd.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition.partition())
                         .setEndOffset(end))));
-        return RawAnswer.of(ConsumeResponse.newBuilder().setHeartbeat(heartbeat).build());
+        return RawResponse.of(ConsumeResponse.newBuilder().setHeartbeat(heartbeat).build());
     }
 }

@@ -8,12 +8,12 @@ import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
-import io.mq.core.delivery.Tenure;
+import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
-import io.mq.grpc.OwnedPartitions.Key;
+import io.mq.grpc.OwnedPartitions.OwnedKey;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -40,16 +40,16 @@ final class ConsumeStream implements ConsumeCall.Mode {
     private static final int ANSWERS_MAX = 1000;
 
     private final Session session;
-    private final Homes homes;
-    private final ServerCallStreamObserver<RawAnswer> call;
+    private final GroupCoordinators coordinators;
+    private final ServerCallStreamObserver<RawResponse> call;
     private final ConsumeConfig config;
     private final String client;
-    private final Outlet outlet;
+    private final OutboundFlow outbound;
     private final Optional<Executor> socket;
     private final Executor loop;
     private final FrameSize frameSize;
-    private final LargeMessages large = new LargeMessages();
-    private final ConsumerPace pace;
+    private final LargeMessageTracker large = new LargeMessageTracker();
+    private final ConsumerThrottle pace;
 
     /** The subscriptions by topic. This field and the following ones are guarded by {@code this}. */
     private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
@@ -59,7 +59,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
     private String group = "";
 
     /** Null until the {@code init} request arrives. */
-    private Supply supply;
+    private MessageSource source;
 
     private boolean hasEnded;
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
@@ -75,22 +75,22 @@ final class ConsumeStream implements ConsumeCall.Mode {
      */
     ConsumeStream(
             Session session,
-            Homes homes,
-            ServerCallStreamObserver<RawAnswer> call,
+            GroupCoordinators coordinators,
+            ServerCallStreamObserver<RawResponse> call,
             ConsumeConfig config,
             String client,
-            Outlet outlet,
+            OutboundFlow outbound,
             Optional<Executor> socket) {
-        this.session = session.lasting(this::fail);
-        this.homes = homes;
+        this.session = session.longLived(this::fail);
+        this.coordinators = coordinators;
         this.call = call;
         this.config = config;
         this.client = client;
-        this.outlet = outlet;
+        this.outbound = outbound;
         this.socket = socket;
         this.loop = socket.orElse(Runnable::run);
-        this.frameSize = new FrameSize(outlet::isMemoryShort);
-        this.pace = new ConsumerPace(this.session, config.scheduler(), this::resume);
+        this.frameSize = new FrameSize(outbound::isMemoryShort);
+        this.pace = new ConsumerThrottle(this.session, config.scheduler(), this::resume);
     }
 
     /** Starts reading requests. Must be called once, before the call's first message. */
@@ -98,8 +98,8 @@ final class ConsumeStream implements ConsumeCall.Mode {
         call.disableAutoRequest();
         call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
 
-        call.setOnCloseHandler(outlet::end);
-        outlet.onAdmitted(() -> loop.execute(this::resume));
+        call.setOnCloseHandler(outbound::end);
+        outbound.onAdmitted(() -> loop.execute(this::resume));
         readOn();
     }
 
@@ -115,7 +115,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
      * Gives up the call so that another mode can handle it. Returns false if this stream has already started or ended.
      */
     synchronized boolean tryStandDown() {
-        if (supply != null || hasEnded) {
+        if (source != null || hasEnded) {
             return false;
         }
         ended();
@@ -124,7 +124,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
 
     @Override
     public synchronized void drained() {
-        outlet.ready();
+        outbound.ready();
         frameSize.drained();
         large.drained();
         answersDue = 0;
@@ -151,7 +151,7 @@ final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     private void handle(ConsumeRequest request) {
-        if (supply == null && !request.hasInit()) {
+        if (source == null && !request.hasInit()) {
             throw invalid("init", "must be the first request of a stream");
         }
         switch (request.getRequestCase()) {
@@ -169,26 +169,26 @@ final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     private void subscribe(ConsumeInit init) {
-        if (supply != null) {
+        if (source != null) {
             throw invalid("init", "was sent twice; open another stream for other topics");
         }
         group = init.getConsumerGroup();
-        supply = homes.supply(session, init, client);
+        source = coordinators.messageSource(session, init, client);
         for (SubscribeRequest request : ConsumeMessages.requests(init, client)) {
-            subscriptions.put(request.topic(), supply.subscribe(request, new TopicSubscriber()));
+            subscriptions.put(request.topic(), source.subscribe(request, new TopicSubscriber()));
         }
-        supply.begin(() -> ready(init.getConsumerId()));
+        source.begin(() -> ready(init.getConsumerId()));
     }
 
     private synchronized void ready(String consumerId) {
         if (!hasEnded) {
-            call.onNext(RawAnswer.of(ConsumeMessages.ready(consumerId, config.heartbeatInterval(), 0)));
+            call.onNext(RawResponse.of(ConsumeMessages.ready(consumerId, config.heartbeatInterval(), 0)));
             heartbeats = config.everyHeartbeat(this::sendHeartbeat);
         }
     }
 
     private void read(Position from) {
-        if (!(supply instanceof ShardSupply shard)) {
+        if (!(source instanceof ShardMessageSource shard)) {
             throw invalid("read", "is valid only on a per-shard stream, but this stream was opened without init.shard");
         }
         answersDue++;
@@ -213,15 +213,15 @@ final class ConsumeStream implements ConsumeCall.Mode {
             }
             // A per-shard stream also accepts commits for messages that an earlier stream delivered, so it checks only
             // the partitions that it is sending in that generation.
-            if (!(supply instanceof ShardSupply)
-                    || owned.has(new Key(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
+            if (!(source instanceof ShardMessageSource)
+                    || owned.has(new OwnedKey(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
                 owned.requireSent(commit);
             }
-            committed = supply.commit(commit);
+            committed = source.commit(commit);
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var unused = committed.whenCompleteAsync((answer, failure) -> answer(commit, answer, failure), loop);
+        var unused = committed.whenCompleteAsync((response, failure) -> answer(commit, response, failure), loop);
     }
 
     private synchronized void answer(ConsumeCommit commit, Committed committed, Throwable failure) {
@@ -240,16 +240,16 @@ final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     private void release(Release release) {
-        if (supply instanceof ShardSupply shard) {
+        if (source instanceof ShardMessageSource shard) {
             answersDue++;
             shard.release(release, this::answered);
             return;
         }
-        owned.release(new Key(release.getTopic(), release.getPartition()), release.getGeneration())
+        owned.release(new OwnedKey(release.getTopic(), release.getPartition()), release.getGeneration())
                 .run();
     }
 
-    private synchronized void releaseLate(Key key, long generation) {
+    private synchronized void releaseLate(OwnedKey key, long generation) {
         if (!hasEnded) {
             owned.release(key, generation).run();
         }
@@ -261,13 +261,13 @@ final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public boolean isReady() {
             synchronized (ConsumeStream.this) {
-                return !hasEnded && credit.isLeft() && outlet.isFree() && !pace.isPausing() && call.isReady();
+                return !hasEnded && credit.isLeft() && outbound.isFree() && !pace.isPausing() && call.isReady();
             }
         }
 
         @Override
         public boolean isHeldUp() {
-            return outlet.isWaiting();
+            return outbound.isWaiting();
         }
 
         @Override
@@ -291,19 +291,19 @@ final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public PartitionSlice.Taken take(PartitionSlice offered) {
             synchronized (ConsumeStream.this) {
-                if (hasEnded || !credit.isLeft() || !outlet.isFree() || pace.isPausing()) {
+                if (hasEnded || !credit.isLeft() || !outbound.isFree() || pace.isPausing()) {
                     return offered.nothing();
                 }
                 PartitionSlice slice = offered.upTo(credit.messages());
                 int bytes = slice.bytes().remaining();
-                if (!outlet.hasRoom(bytes)) {
+                if (!outbound.tryReserve(bytes)) {
                     return offered.nothing();
                 }
                 PartitionSlice.Taken taken = slice.whole();
                 credit.take(slice.records(), taken.bytes());
-                owned.sent(Key.of(slice.topic(), slice.partition()), taken.nextOffset());
+                owned.sent(OwnedKey.of(slice.topic(), slice.partition()), taken.nextOffset());
                 large.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
-                outlet.send(() -> call.onNext(ConsumeMessages.batches(slice)));
+                outbound.send(() -> call.onNext(ConsumeMessages.batches(slice)));
                 frameSize.sent(bytes, call.isReady());
                 pace.sent(slice.records(), bytes);
                 return taken;
@@ -311,13 +311,13 @@ final class ConsumeStream implements ConsumeCall.Mode {
         }
 
         @Override
-        public void assigned(Tenure tenure) {
+        public void assigned(SubscriberAssignment assignment) {
             synchronized (ConsumeStream.this) {
-                owned.assigned(Key.of(tenure.topic(), tenure.partition()), tenure.generation(), tenure.position());
+                owned.assigned(OwnedKey.of(assignment.topic(), assignment.partition()), assignment.generation(), assignment.position());
                 if (!hasEnded) {
-                    call.onNext(RawAnswer.of(ConsumeMessages.assigned(tenure, List.of())));
+                    call.onNext(RawResponse.of(ConsumeMessages.assigned(assignment, List.of())));
                 }
-                if (supply instanceof ShardSupply) {
+                if (source instanceof ShardMessageSource) {
                     answered();
                 }
             }
@@ -326,14 +326,14 @@ final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
             synchronized (ConsumeStream.this) {
-                Key key = Key.of(topic, partition);
-                if (hasEnded || supply instanceof ShardSupply) {
+                OwnedKey key = OwnedKey.of(topic, partition);
+                if (hasEnded || source instanceof ShardMessageSource) {
                     owned.forget(key);
                     onReleased.run();
                     return;
                 }
                 owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> releaseLate(key, generation)));
-                call.onNext(RawAnswer.of(ConsumeMessages.revoked(topic, partition, generation)));
+                call.onNext(RawResponse.of(ConsumeMessages.revoked(topic, partition, generation)));
             }
         }
 
@@ -359,10 +359,10 @@ final class ConsumeStream implements ConsumeCall.Mode {
 
     @Override
     public synchronized void cancelled() {
-        outlet.end();
+        outbound.end();
         if (!hasEnded) {
-            if (!outlet.isReset()) {
-                large.cancelled().ifPresent(last -> supply.leftAfter(last));
+            if (!outbound.isReset()) {
+                large.cancelled().ifPresent(last -> source.leftAfter(last));
             }
             ended();
         }

@@ -52,7 +52,7 @@ final class FetchMessages {
         return Times.duration("wait", request.getWait());
     }
 
-    static RawAnswer toProto(FetchedBatches fetched) {
+    static RawResponse toProto(FetchedBatches fetched) {
         return () -> StoredBatches.message(fetched.batches(), out -> {
             out.writeInt64(FetchResponse.START_OFFSET_FIELD_NUMBER, fetched.start());
             out.writeInt64(FetchResponse.END_OFFSET_FIELD_NUMBER, fetched.end());
@@ -73,9 +73,9 @@ final class FetchMessages {
     }
 
     static PeekResponse toProto(Fetched fetched) {
-        PeekResponse.Builder answer =
+        PeekResponse.Builder response =
                 PeekResponse.newBuilder().setStartOffset(fetched.start()).setEndOffset(fetched.end());
-        fetched.messages().forEach(message -> answer.addMessages(RecordMessages.toProto(fetched, message)));
-        return answer.build();
+        fetched.messages().forEach(message -> response.addMessages(RecordMessages.toProto(fetched, message)));
+        return response.build();
     }
 }

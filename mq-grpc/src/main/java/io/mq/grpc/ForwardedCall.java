@@ -39,7 +39,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private InputStream first;
 
     /** The outgoing call to the leader. Null while no leader is known. */
-    private Onward onward;
+    private OutgoingCall outgoing;
 
     /** Null unless this node serves the call itself. */
     private RawCall.Reading<?> here;
@@ -88,7 +88,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
                 .equals(MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName());
         this.session = caller.getMethodDescriptor().getType() == MethodType.UNARY
                 ? session
-                : session.lasting(reason -> loop.execute(() -> endNow(StatusMapping.toException(reason))));
+                : session.longLived(reason -> loop.execute(() -> endNow(StatusMapping.toException(reason))));
     }
 
     MethodDescriptor<?, ?> method() {
@@ -97,21 +97,21 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     /** Returns the link to the node that the call is forwarded to, or null if no leader is known. */
     LeaderConnection.Link link() {
-        return onward == null ? null : onward.link;
+        return outgoing == null ? null : outgoing.link;
     }
 
     /** Starts the call at the given node, cancelling any earlier attempt. */
     void passOn(LeaderConnection.Link link) {
         giveUpAttempt();
-        context.run(() -> onward = new Onward(link));
-        onward.start();
+        context.run(() -> outgoing = new OutgoingCall(link));
+        outgoing.start();
     }
 
     /** Cancels the current attempt, if any. The attempt must not have reached its node yet. */
     void giveUpAttempt() {
-        if (onward != null) {
-            ClientCall<InputStream, InputStream> call = onward.call;
-            onward = null;
+        if (outgoing != null) {
+            ClientCall<InputStream, InputStream> call = outgoing.call;
+            outgoing = null;
             call.cancel("the leader has changed", null);
         }
     }
@@ -153,7 +153,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             endReason = reason;
             isHalfClosed = true;
             requests.stop();
-            onward.call.halfClose();
+            outgoing.call.halfClose();
         }
     }
 
@@ -171,8 +171,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         connection.ended(this);
         requests.stop();
         requests.release();
-        if (onward != null && !onward.isClosed) {
-            onward.call.cancel("the original call has ended", null);
+        if (outgoing != null && !outgoing.isClosed) {
+            outgoing.call.cancel("the original call has ended", null);
         }
     }
 
@@ -206,8 +206,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
         boolean isFirst = !isHalfClosed;
         isHalfClosed = true;
-        if (isFirst && !hasEnded && onward != null && onward.isReached) {
-            onward.call.halfClose();
+        if (isFirst && !hasEnded && outgoing != null && outgoing.isReached) {
+            outgoing.call.halfClose();
         }
     }
 
@@ -238,8 +238,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     public void onReady() {
         if (here != null) {
             here.onReady();
-        } else if (onward != null && !hasEnded) {
-            onward.askForAnswer();
+        } else if (outgoing != null && !hasEnded) {
+            outgoing.askForAnswer();
         }
     }
 
@@ -247,12 +247,12 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final class Requests extends ForwardedMessages {
 
         Requests() {
-            super(forwarding.memory(), forwarding.figures(), loop);
+            super(forwarding.memory(), forwarding.metrics(), loop);
         }
 
         @Override
         boolean isReceiverReady() {
-            return !hasEnded && onward != null && onward.isReached && onward.call.isReady();
+            return !hasEnded && outgoing != null && outgoing.isReached && outgoing.call.isReady();
         }
 
         @Override
@@ -262,12 +262,12 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
         @Override
         void send(InputStream message) {
-            onward.call.sendMessage(message);
+            outgoing.call.sendMessage(message);
         }
     }
 
     /** One attempt to make the outgoing call to the leader. Relays the leader's responses to the caller. */
-    private final class Onward extends ClientCall.Listener<InputStream> {
+    private final class OutgoingCall extends ClientCall.Listener<InputStream> {
 
         private final LeaderConnection.Link link;
         private final ClientCall<InputStream, InputStream> call;
@@ -280,11 +280,11 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
         private boolean isClosed;
 
-        Onward(LeaderConnection.Link link) {
+        OutgoingCall(LeaderConnection.Link link) {
             this.link = link;
             this.call = link.channel()
                     .newCall(
-                            RawBytes.passedOn(method.getMethodDescriptor()),
+                            RawBytes.forwarded(method.getMethodDescriptor()),
                             CallOptions.DEFAULT.withWaitForReady().withExecutor(connection::run));
         }
 
@@ -305,7 +305,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             }
             isReached = true;
             connection.reached(ForwardedCall.this);
-            forwarding.figures().call();
+            forwarding.metrics().call();
             passFirst();
             if (isOver()) {
                 return;
@@ -326,7 +326,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
 
         private boolean isOver() {
-            return hasEnded || onward != this;
+            return hasEnded || outgoing != this;
         }
 
         @Override
@@ -349,7 +349,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         public void onMessage(InputStream message) {
             if (!isOver()) {
                 isAnswerAsked = false;
-                forwarding.figures().bytes(RawBytes.length(message));
+                forwarding.metrics().bytes(RawBytes.length(message));
                 caller.sendMessage(message);
                 askForAnswer();
             }
@@ -363,7 +363,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             }
             if (!isReached && !hasMissed && status.getCode() == Code.UNAVAILABLE) {
                 hasMissed = true;
-                onward = null;
+                outgoing = null;
                 connection.again(ForwardedCall.this);
                 return;
             }

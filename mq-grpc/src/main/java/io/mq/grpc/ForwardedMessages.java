@@ -1,6 +1,6 @@
 package io.mq.grpc;
 
-import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.broker.ForwardingCounters;
 import io.mq.core.memory.MemoryAccount;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 abstract class ForwardedMessages {
 
     private final MemoryAccount memory;
-    private final ForwardedFigures figures;
+    private final ForwardingCounters metrics;
     private final Runnable resume;
 
     /** Whether the next request has been asked for but has not arrived yet. */
@@ -25,9 +25,9 @@ abstract class ForwardedMessages {
     /** The bytes passed to the outgoing call that may still be in its send buffer. Charged to {@link #memory}. */
     private int held;
 
-    ForwardedMessages(MemoryAccount memory, ForwardedFigures figures, Executor loop) {
+    ForwardedMessages(MemoryAccount memory, ForwardingCounters metrics, Executor loop) {
         this.memory = memory;
-        this.figures = figures;
+        this.metrics = metrics;
         this.resume = () -> loop.execute(this::flow);
     }
 
@@ -58,7 +58,7 @@ abstract class ForwardedMessages {
             return false;
         }
         held += bytes;
-        figures.bytes(bytes);
+        metrics.bytes(bytes);
         send(message);
         flow();
         return true;

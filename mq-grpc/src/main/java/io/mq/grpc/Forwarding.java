@@ -10,7 +10,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.broker.ForwardingCounters;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
@@ -82,8 +82,8 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
 
     private final Broker broker;
     private final String nodeId;
-    private final ForwardedFigures figures;
-    private final SignedCalls calls;
+    private final ForwardingCounters metrics;
+    private final AuthInterceptor calls;
     private final EventLoops loops;
     private final Optional<SslContext> tls;
     private final ThreadPoolExecutor lookups = lookups();
@@ -93,13 +93,13 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
     private final Set<LeaderConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates */
-    Forwarding(Broker broker, SignedCalls calls, EventLoops loops, Optional<NodeDialing> dialing) {
+    Forwarding(Broker broker, AuthInterceptor calls, EventLoops loops, Optional<NodeDialing> dialing) {
         this.broker = broker;
         this.nodeId = broker.status().nodeId();
-        this.figures = broker.status().figures().forwarded();
+        this.metrics = broker.status().counters().forwarded();
         this.calls = calls;
         this.loops = loops;
-        this.tls = dialing.map(ConnectionStart::context);
+        this.tls = dialing.map(TlsDetection::context);
         broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
     }
 
@@ -158,7 +158,7 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
 
     private static ServerMethodDefinition<?, ?> raw(
             ServerMethodDefinition<?, ?> method, ServerCallHandler<InputStream, InputStream> handler) {
-        return ReadRequests.of(ServerMethodDefinition.create(RawBytes.received(method.getMethodDescriptor()), handler));
+        return RequestParsing.of(ServerMethodDefinition.create(RawBytes.received(method.getMethodDescriptor()), handler));
     }
 
     /**
@@ -210,10 +210,10 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
 
     /** Adds the caller's identity and address, and this node's id, to the headers of a call to another node. */
     void sign(Metadata headers, Session session, Optional<String> client) {
-        session.passedOn().ifPresent(who -> {
-            headers.discardAll(SignedCalls.AUTHORIZATION);
-            headers.discardAll(SignedCalls.CALLER);
-            headers.put(SignedCalls.CALLER, who);
+        session.forwardedCaller().ifPresent(who -> {
+            headers.discardAll(AuthInterceptor.AUTHORIZATION);
+            headers.discardAll(AuthInterceptor.CALLER);
+            headers.put(AuthInterceptor.CALLER, who);
         });
         headers.put(FORWARDED_BY, nodeId);
         client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
@@ -223,8 +223,8 @@ final class Forwarding extends ServerTransportFilter implements Closeable {
         return nodeId;
     }
 
-    ForwardedFigures figures() {
-        return figures;
+    ForwardingCounters metrics() {
+        return metrics;
     }
 
     /** Returns the memory budget, shared by all calls, for forwarded requests that are still in send buffers. */

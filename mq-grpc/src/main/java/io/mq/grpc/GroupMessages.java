@@ -19,23 +19,23 @@ final class GroupMessages {
     private GroupMessages() {}
 
     static DescribeConsumerGroupResponse toProto(GroupDescription group) {
-        DescribeConsumerGroupResponse.Builder answer = DescribeConsumerGroupResponse.newBuilder()
+        DescribeConsumerGroupResponse.Builder response = DescribeConsumerGroupResponse.newBuilder()
                 .setConsumerGroup(group.group())
                 .setLag(group.lag())
                 .addAllProblems(group.problems())
                 .setAckMode(AckMode.valueOf(group.kind().name()))
                 .setSettings(toProto(group.settings()));
-        group.queues().forEach(queue -> answer.addQueues(BacklogMessages.toProto(queue)));
-        group.createdAt().map(Times::toProto).ifPresent(answer::setCreatedAt);
-        group.members().forEach(member -> answer.addMembers(toProto(member)));
-        group.partitions().forEach(partition -> answer.addPartitions(toProto(partition)));
-        return answer.build();
+        group.queues().forEach(queue -> response.addQueues(BacklogMessages.toProto(queue)));
+        group.createdAt().map(Times::toProto).ifPresent(response::setCreatedAt);
+        group.members().forEach(member -> response.addMembers(toProto(member)));
+        group.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
     }
 
     static FetchOffsetsResponse toOffsets(List<GroupPartition> partitions) {
-        FetchOffsetsResponse.Builder answer = FetchOffsetsResponse.newBuilder();
-        partitions.forEach(partition -> answer.addPartitions(toProto(partition)));
-        return answer.build();
+        FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
+        partitions.forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
     }
 
     private static GroupMember toProto(MemberDescription member) {
@@ -49,17 +49,17 @@ final class GroupMessages {
     }
 
     private static io.mq.proto.GroupPartition toProto(GroupPartition partition) {
-        io.mq.proto.GroupPartition.Builder answer = io.mq.proto.GroupPartition.newBuilder()
+        io.mq.proto.GroupPartition.Builder response = io.mq.proto.GroupPartition.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setMetadata(partition.metadata())
                 .setEndOffset(partition.end())
                 .setLag(partition.lag());
-        partition.committed().ifPresent(answer::setCommittedOffset);
-        partition.committedAt().map(Times::toProto).ifPresent(answer::setCommittedAt);
-        partition.owner().ifPresent(answer::setConsumerId);
-        partition.position().ifPresent(answer::setPosition);
-        return answer.build();
+        partition.committed().ifPresent(response::setCommittedOffset);
+        partition.committedAt().map(Times::toProto).ifPresent(response::setCommittedAt);
+        partition.owner().ifPresent(response::setConsumerId);
+        partition.position().ifPresent(response::setPosition);
+        return response.build();
     }
 
     static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {

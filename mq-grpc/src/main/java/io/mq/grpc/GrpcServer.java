@@ -66,9 +66,9 @@ public final class GrpcServer implements Closeable {
     private final ScheduledExecutorService queries;
     private final HealthReporter health;
     private final BatchCalls batches;
-    private final LastingCalls lasting;
+    private final LongLivedCalls longLived;
     private final Forwarding forwarding;
-    private final Homes homes;
+    private final GroupCoordinators coordinators;
     private final Duration shutdownGrace;
 
     private GrpcServer(
@@ -78,9 +78,9 @@ public final class GrpcServer implements Closeable {
             ScheduledExecutorService queries,
             HealthReporter health,
             BatchCalls batches,
-            LastingCalls lasting,
+            LongLivedCalls longLived,
             Forwarding forwarding,
-            Homes homes,
+            GroupCoordinators coordinators,
             Duration shutdownGrace) {
         this.broker = broker;
         this.server = server;
@@ -88,9 +88,9 @@ public final class GrpcServer implements Closeable {
         this.queries = queries;
         this.health = health;
         this.batches = batches;
-        this.lasting = lasting;
+        this.longLived = longLived;
         this.forwarding = forwarding;
-        this.homes = homes;
+        this.coordinators = coordinators;
         this.shutdownGrace = shutdownGrace;
     }
 
@@ -99,34 +99,34 @@ public final class GrpcServer implements Closeable {
         EventLoops loops = EventLoops.start();
         ScheduledExecutorService queries = queries();
         HealthReporter health = new HealthReporter(broker);
-        Answers answers = new Answers(loops, queries, broker::caughtUp);
-        CallNeeds needs = new CallNeeds(config.isReflectionOpen());
-        SignedCalls calls = new SignedCalls(sessions, needs, loops);
+        UnaryResponder responses = new UnaryResponder(loops, queries, broker::caughtUp);
+        MethodPermissions needs = new MethodPermissions(config.isReflectionOpen());
+        AuthInterceptor calls = new AuthInterceptor(sessions, needs, loops);
         Forwarding forwarding = new Forwarding(broker, calls, loops, tls.dialing());
         ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
-        Homes homes = new Homes(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
-        BatchCalls batches = new BatchCalls(broker, calls, homes, answers, loops, consumeConfig);
+        GroupCoordinators coordinators = new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
+        BatchCalls batches = new BatchCalls(broker, calls, coordinators, responses, loops, consumeConfig);
         AdminService admin = new AdminService(
-                broker, InstantSource.system(), answers, new LeaderWatches(broker, loops, queries), calls);
-        LastingCalls lasting = new LastingCalls(loops, calls);
+                broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), calls);
+        LongLivedCalls longLived = new LongLivedCalls(loops, calls);
         MemoryBudget memory = broker.memory();
         OpenCalls open = new OpenCalls(memory.account(Share.CONNECTIONS));
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops);
-        SendRoom sendRoom = new SendRoom(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
-        Outlets outlets = new Outlets(sendRoom, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
+        LargeSendBudget sendBudget = new LargeSendBudget(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
+        OutboundFlowInterceptor outboundFlows = new OutboundFlowInterceptor(sendBudget, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
-            ServerServiceDefinition queue = ReadRequests.of(batches.in(new QueueCalls(calls, answers)
-                    .in(new MessageQueueService(answers, loops, calls, homes, queries).bindService())));
-            Server server = builder(config, loops, outlets, memory)
-                    .protocolNegotiator(ConnectionStart.of(tls.server()))
-                    .addServices(localServices(admin, health, lasting))
+            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(calls, responses)
+                    .in(new MessageQueueService(responses, loops, calls, coordinators, queries).bindService())));
+            Server server = builder(config, loops, outboundFlows, memory)
+                    .protocolNegotiator(TlsDetection.of(tls.server()))
+                    .addServices(localServices(admin, health, longLived))
                     .fallbackHandlerRegistry(
                             new Routing(broker, new LargePublishes(memory, loops).in(queue), forwarding))
                     .addTransportFilter(forwarding)
-                    .addTransportFilter(new ClientConnections(outlets))
+                    .addTransportFilter(new ClientConnections(outboundFlows))
                     .intercept(calls)
-                    .intercept(outlets)
+                    .intercept(outboundFlows)
                     .intercept(new ClientAddress())
                     .intercept(inbound)
                     .intercept(open)
@@ -136,7 +136,7 @@ public final class GrpcServer implements Closeable {
             needs.requireAll(server.getServices());
             server.start();
             health.startOn(queries);
-            sendRoom.startOn(queries);
+            sendBudget.startOn(queries);
             var unused = queries.scheduleWithFixedDelay(
                     sessions::endLost,
                     LOST_SESSIONS_INTERVAL.toMillis(),
@@ -149,9 +149,9 @@ public final class GrpcServer implements Closeable {
                     queries,
                     health,
                     batches,
-                    lasting,
+                    longLived,
                     forwarding,
-                    homes,
+                    coordinators,
                     config.shutdownGrace());
         } catch (IOException e) {
             stop(queries, loops);
@@ -178,14 +178,14 @@ public final class GrpcServer implements Closeable {
     }
 
     private static NettyServerBuilder builder(
-            GrpcConfig config, EventLoops loops, Outlets outlets, MemoryBudget memory) {
+            GrpcConfig config, EventLoops loops, OutboundFlowInterceptor outboundFlows, MemoryBudget memory) {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(config.addresses().get(0));
         config.addresses().stream().skip(1).forEach(builder::addListenAddress);
         return builder.bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(new ConnectionLimit(config.connectionsMax(), memory.account(Share.CONNECTIONS))
-                        .applyTo(outlets.applyTo(loops.channels())))
+                        .applyTo(outboundFlows.applyTo(loops.channels())))
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .maxInboundMessageSize(config.frameBytesMax())
@@ -203,14 +203,14 @@ public final class GrpcServer implements Closeable {
     /** Returns the services that every node serves itself. Their calls are never forwarded. */
     @SuppressWarnings("deprecation") // Some clients still use the v1alpha reflection protocol.
     private static List<ServerServiceDefinition> localServices(
-            AdminService admin, HealthReporter health, LastingCalls lasting) {
+            AdminService admin, HealthReporter health, LongLivedCalls longLived) {
         return Stream.of(
                         admin,
                         health.service(),
                         ProtoReflectionServiceV1.newInstance(),
                         io.grpc.protobuf.services.ProtoReflectionService.newInstance(),
                         ChannelzService.newInstance(CHANNELZ_PAGE))
-                .map(service -> ServerInterceptors.intercept(ReadRequests.of(service.bindService()), lasting))
+                .map(service -> ServerInterceptors.intercept(RequestParsing.of(service.bindService()), longLived))
                 .toList();
     }
 
@@ -241,7 +241,7 @@ public final class GrpcServer implements Closeable {
         server.shutdown();
         broker.drain();
         batches.endAll();
-        lasting.endAll();
+        longLived.endAll();
         forwarding.endAll();
         try {
             if (!server.awaitTermination(shutdownGrace.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -255,7 +255,7 @@ public final class GrpcServer implements Closeable {
         } catch (ExecutionException | TimeoutException e) {
             LOG.log(Level.WARNING, "Some subscriptions did not end in time", e);
         }
-        homes.close();
+        coordinators.close();
         forwarding.close();
         stop(queries, loops);
     }

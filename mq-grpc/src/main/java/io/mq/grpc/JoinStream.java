@@ -3,17 +3,17 @@ package io.mq.grpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.delivery.Assignee;
-import io.mq.core.delivery.Duty;
+import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscription;
-import io.mq.core.delivery.Tenure;
+import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
-import io.mq.grpc.OwnedPartitions.Key;
+import io.mq.grpc.OwnedPartitions.OwnedKey;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -58,7 +58,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
     private final List<Subscription> subscriptions = new ArrayList<>();
 
     private final OwnedPartitions owned = new OwnedPartitions();
-    private final Map<Key, Tenure> tenures = new HashMap<>();
+    private final Map<OwnedKey, SubscriberAssignment> assignments = new HashMap<>();
 
     /** Null until the first request arrives. */
     private ConsumeInit init;
@@ -82,7 +82,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
         this.client = client;
         this.catchUp = catchUp;
         this.loop = loop;
-        this.session = session.lasting(this::fail);
+        this.session = session.longLived(this::fail);
     }
 
     @Override
@@ -133,7 +133,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
     private void join(List<SubscribeRequest> requests) {
         Set<Integer> shards = new HashSet<>();
         for (SubscribeRequest request : requests) {
-            subscriptions.add(session.subscribe(request.with(new Duty.Assigning(rejoin(request.topic()))), this));
+            subscriptions.add(session.subscribe(request.with(new DeliveryRole.Assigning(rejoin(request.topic()))), this));
             Topic topic = session.consumedTopic(request.topic());
             IntStream.range(0, topic.partitions()).map(topic::shardOf).forEach(shards::add);
         }
@@ -141,12 +141,12 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
         heartbeats = config.everyHeartbeat(() -> orFail(this::sendHeartbeat));
     }
 
-    private Optional<Duty.Rejoin> rejoin(String topic) {
+    private Optional<DeliveryRole.Rejoin> rejoin(String topic) {
         Map<Integer, Long> held = init.getRejoin().getHeldList().stream()
                 .filter(position -> position.getTopic().equals(topic))
                 .collect(Collectors.toMap(Position::getPartition, Position::getGeneration, Math::max));
         return init.hasRejoin()
-                ? Optional.of(new Duty.Rejoin(held, init.getRejoin().getYields()))
+                ? Optional.of(new DeliveryRole.Rejoin(held, init.getRejoin().getYields()))
                 : Optional.empty();
     }
 
@@ -160,33 +160,33 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
     }
 
     private void progressed(Position position) {
-        Key key = new Key(position.getTopic(), position.getPartition());
+        OwnedKey key = new OwnedKey(position.getTopic(), position.getPartition());
         if (owned.has(key, position.getGeneration())) {
-            tenures.get(key).fed(position.getOffset());
+            assignments.get(key).fetchedUpTo(position.getOffset());
         }
     }
 
     private void leftAfter(LargeMessage message) {
-        if (tenures.containsKey(new Key(message.getTopic(), message.getPartition()))) {
-            LargeMessages.report(message, session.stuckReaders(), init.getConsumerGroup(), client);
+        if (assignments.containsKey(new OwnedKey(message.getTopic(), message.getPartition()))) {
+            LargeMessageTracker.report(message, session.stuckReaders(), init.getConsumerGroup(), client);
         }
     }
 
     private void release(Release release) {
-        release(new Key(release.getTopic(), release.getPartition()), release.getGeneration());
+        release(new OwnedKey(release.getTopic(), release.getPartition()), release.getGeneration());
     }
 
-    private void release(Key key, long generation) {
+    private void release(OwnedKey key, long generation) {
         owned.release(key, generation).run();
     }
 
     @Override
-    public void assigned(Tenure tenure) {
+    public void assigned(SubscriberAssignment assignment) {
         orFail(() -> {
-            Key key = Key.of(tenure.topic(), tenure.partition());
-            owned.assigned(key, tenure.generation(), tenure.position());
-            tenures.put(key, tenure);
-            call.onNext(ConsumeMessages.assigned(tenure, tenure.earlier()));
+            OwnedKey key = OwnedKey.of(assignment.topic(), assignment.partition());
+            owned.assigned(key, assignment.generation(), assignment.position());
+            assignments.put(key, assignment);
+            call.onNext(ConsumeMessages.assigned(assignment, assignment.earlier()));
         });
     }
 
@@ -196,7 +196,7 @@ final class JoinStream implements StreamObserver<ConsumeRequest>, Assignee {
     @Override
     public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
         orFail(() -> {
-            Key key = Key.of(topic, partition);
+            OwnedKey key = OwnedKey.of(topic, partition);
             owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> orFail(() -> release(key, generation))));
             call.onNext(ConsumeMessages.revoked(topic, partition, generation));
         });

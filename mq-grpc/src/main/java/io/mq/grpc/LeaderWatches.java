@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class LeaderWatches {
 
     /** The heartbeat interval. A client that misses several heartbeats switches to another node. */
-    private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(1);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
     private final Broker broker;
     private final String nodeId;
@@ -45,7 +45,7 @@ final class LeaderWatches {
         shards.forEach(shard -> shard.onChange(this::tellAll));
         if (hasOthers()) {
             var unused = timer.scheduleWithFixedDelay(
-                    this::tellAll, SIGN_OF_LIFE.toNanos(), SIGN_OF_LIFE.toNanos(), TimeUnit.NANOSECONDS);
+                    this::tellAll, HEARTBEAT_INTERVAL.toNanos(), HEARTBEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -79,7 +79,7 @@ final class LeaderWatches {
                 .setSpreadsReaders(broker.spreadsReaders());
         shards.stream().skip(1).map(this::leader).forEach(message::addOthers);
         if (hasOthers()) {
-            message.setNextWithin(Times.toProto(SIGN_OF_LIFE));
+            message.setNextWithin(Times.toProto(HEARTBEAT_INTERVAL));
         }
         return message.build();
     }

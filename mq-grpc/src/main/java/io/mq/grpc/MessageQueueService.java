@@ -50,25 +50,25 @@ import java.util.function.Function;
  */
 final class MessageQueueService extends MessageQueueServiceImplBase {
 
-    private final Answers answers;
+    private final UnaryResponder responses;
     private final EventLoops loops;
-    private final SignedCalls calls;
-    private final Homes homes;
+    private final AuthInterceptor calls;
+    private final GroupCoordinators coordinators;
     private final ScheduledExecutorService timer;
 
     MessageQueueService(
-            Answers answers, EventLoops loops, SignedCalls calls, Homes homes, ScheduledExecutorService timer) {
+            UnaryResponder responses, EventLoops loops, AuthInterceptor calls, GroupCoordinators coordinators, ScheduledExecutorService timer) {
         this.timer = timer;
         this.calls = calls;
-        this.homes = homes;
-        this.answers = answers;
+        this.coordinators = coordinators;
+        this.responses = responses;
         this.loops = loops;
     }
 
     @Override
     public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller,
                 () -> session.createTopic(
                         request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
@@ -82,53 +82,53 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(caller, () -> session.publish(RecordMessages.request(request)), RecordMessages::toProto);
+        responses.send(caller, () -> session.publish(RecordMessages.request(request)), RecordMessages::toProto);
     }
 
     @Override
     public void subscribe(SubscribeRequest request, StreamObserver<Message> caller) {
         ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) caller;
-        Outlet outlet = Outlets.ofCurrentCall();
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
         if (calls.ofCurrentCall().queues().isQueue(request.getConsumerGroup())) {
-            new QueueSubscriber(calls.ofCurrentCall(), call, outlet, loops.near(), timer).begin(request, client);
+            new QueueSubscriber(calls.ofCurrentCall(), call, outbound, loops.near(), timer).begin(request, client);
             return;
         }
         Executor loop = loops.current();
         CompletableFuture<Subscription> opened = new CompletableFuture<>();
-        Session session = calls.ofCurrentCall().lasting(reason -> {
+        Session session = calls.ofCurrentCall().longLived(reason -> {
             var unused = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
         });
-        LargeMessages large = new LargeMessages();
-        ConsumerPace pace = new ConsumerPace(session, timer, () -> {
+        LargeMessageTracker large = new LargeMessageTracker();
+        ConsumerThrottle pace = new ConsumerThrottle(session, timer, () -> {
             var unused = opened.thenAcceptAsync(Subscription::resume, loop);
         });
         try {
             ConsumeInit init = ConsumeMessages.named(SubscribeMessages.asInit(request), session);
-            Supply supply = homes.supply(session, init, client);
-            Subscription subscription = supply.subscribe(
+            MessageSource source = coordinators.messageSource(session, init, client);
+            Subscription subscription = source.subscribe(
                     SubscribeMessages.request(request, client).withConsumerId(init.getConsumerId()),
-                    new CallSubscriber(call, loops.ifCurrent(), outlet, large, pace));
-            supply.begin(() -> {});
+                    new CallSubscriber(call, loops.ifCurrent(), outbound, large, pace));
+            source.begin(() -> {});
             opened.complete(subscription);
-            outlet.onAdmitted(subscription::resume);
+            outbound.onAdmitted(subscription::resume);
             // The call may have been granted memory before the callback was registered.
             subscription.resume();
             // gRPC invokes these handlers only after this method has returned.
             call.setOnReadyHandler(() -> {
-                outlet.ready();
+                outbound.ready();
                 large.drained();
                 subscription.resume();
             });
             call.setOnCloseHandler(() -> {
-                outlet.end();
+                outbound.end();
                 session.close();
             });
             call.setOnCancelHandler(() -> {
-                outlet.end();
+                outbound.end();
                 session.close();
-                if (!outlet.isReset()) {
-                    large.cancelled().ifPresent(supply::leftAfter);
+                if (!outbound.isReset()) {
+                    large.cancelled().ifPresent(source::leftAfter);
                 }
                 subscription.cancel();
             });
@@ -140,7 +140,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public StreamObserver<ConsumeRequest> join(StreamObserver<ConsumeResponse> caller) {
-        JoinStream stream = homes.serve(calls.ofCurrentCall(), ClientAddress.ofCurrentCall(), caller);
+        JoinStream stream = coordinators.serve(calls.ofCurrentCall(), ClientAddress.ofCurrentCall(), caller);
         ((ServerCallStreamObserver<ConsumeResponse>) caller).setOnCancelHandler(stream::cancelled);
         return stream;
     }
@@ -148,7 +148,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void peek(PeekRequest request, StreamObserver<PeekResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.sendLarge(
+        responses.sendLarge(
                 caller,
                 () -> session.peek(
                         request.getTopic(),
@@ -163,7 +163,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void commitOffset(CommitOffsetRequest request, StreamObserver<CommitOffsetResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller,
                 () -> session.commit(
                         request.getConsumerGroup(),
@@ -180,21 +180,21 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.compute(caller, () -> {
+        responses.compute(caller, () -> {
             Page<TopicDescription> page = Page.of(
                     session.topics(),
                     description -> description.topic().name(),
                     new Page.Request(request.getNamePrefix(), request.getPageToken(), request.getPageSize()));
-            ListTopicsResponse.Builder answer = ListTopicsResponse.newBuilder().setNextPageToken(page.nextToken());
-            page.items().forEach(description -> answer.addTopics(TopicMessages.toSummary(description)));
-            return answer.build();
+            ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder().setNextPageToken(page.nextToken());
+            page.items().forEach(description -> response.addTopics(TopicMessages.toSummary(description)));
+            return response.build();
         });
     }
 
     @Override
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.compute(
+        responses.compute(
                 caller,
                 () -> DescribeTopicResponse.newBuilder()
                         .setTopic(TopicMessages.toProto(session.describeTopic(request.getName())))
@@ -204,7 +204,7 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller,
                 () -> session.alterTopic(
                         request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
@@ -220,28 +220,28 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller, () -> session.deleteTopic(request.getName()), to(DeleteTopicResponse.getDefaultInstance()));
     }
 
     @Override
     public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.compute(
+        responses.compute(
                 caller, () -> GroupMessages.toOffsets(session.offsets(request.getConsumerGroup(), request.getTopic())));
     }
 
     @Override
     public void seek(SeekRequest request, StreamObserver<SeekResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(caller, () -> session.seek(SeekMessages.request(request)), SeekMessages::toProto);
+        responses.send(caller, () -> session.seek(SeekMessages.request(request)), SeekMessages::toProto);
     }
 
     @Override
     public void listConsumerGroups(
             ListConsumerGroupsRequest request, StreamObserver<ListConsumerGroupsResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.compute(caller, () -> {
+        responses.compute(caller, () -> {
             Page<String> page = Page.of(
                     session.groups(),
                     Function.identity(),
@@ -257,20 +257,20 @@ final class MessageQueueService extends MessageQueueServiceImplBase {
     public void describeConsumerGroup(
             DescribeConsumerGroupRequest request, StreamObserver<DescribeConsumerGroupResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.compute(caller, () -> GroupMessages.toProto(session.describeGroup(request.getConsumerGroup())));
+        responses.compute(caller, () -> GroupMessages.toProto(session.describeGroup(request.getConsumerGroup())));
     }
 
     @Override
     public void deleteConsumerGroup(
             DeleteConsumerGroupRequest request, StreamObserver<DeleteConsumerGroupResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.send(
+        responses.send(
                 caller,
                 () -> session.deleteGroup(request.getConsumerGroup()),
                 to(DeleteConsumerGroupResponse.getDefaultInstance()));
     }
 
-    private static <T> Function<Object, T> to(T answer) {
-        return ignored -> answer;
+    private static <T> Function<Object, T> to(T response) {
+        return ignored -> response;
     }
 }

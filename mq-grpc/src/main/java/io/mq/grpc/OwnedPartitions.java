@@ -16,14 +16,14 @@ import java.util.concurrent.Future;
  */
 final class OwnedPartitions {
 
-    record Key(String topic, int partition) {
+    record OwnedKey(String topic, int partition) {
 
-        static Key of(Topic topic, PartitionId partition) {
-            return new Key(topic.name(), partition.partition());
+        static OwnedKey of(Topic topic, PartitionId partition) {
+            return new OwnedKey(topic.name(), partition.partition());
         }
     }
 
-    private final Map<Key, Owned> owned = new HashMap<>();
+    private final Map<OwnedKey, Owned> owned = new HashMap<>();
 
     private static final class Owned {
         private final long generation;
@@ -43,16 +43,16 @@ final class OwnedPartitions {
         }
     }
 
-    void assigned(Key key, long generation, long offset) {
+    void assigned(OwnedKey key, long generation, long offset) {
         owned.put(key, new Owned(generation, offset));
     }
 
-    void sent(Key key, long nextOffset) {
+    void sent(OwnedKey key, long nextOffset) {
         owned.get(key).sent = nextOffset;
     }
 
     /** @param deadline the timer that forces the release; cancelled if the consumer releases the partition or leaves */
-    void revoked(Key key, Runnable onReleased, Future<?> deadline) {
+    void revoked(OwnedKey key, Runnable onReleased, Future<?> deadline) {
         Owned partition = owned.get(key);
         partition.onReleased = onReleased;
         partition.deadline = deadline;
@@ -64,7 +64,7 @@ final class OwnedPartitions {
      * @return the callback that completes the release, or a no-op if the partition was not revoked or is already
      *     released
      */
-    Runnable release(Key key, long generation) {
+    Runnable release(OwnedKey key, long generation) {
         Owned partition = owned.get(key);
         if (partition == null || partition.generation != generation || partition.onReleased == null) {
             return () -> {};
@@ -82,11 +82,11 @@ final class OwnedPartitions {
     }
 
     /** Removes a partition without waiting for the consumer to release it. */
-    void forget(Key key) {
+    void forget(OwnedKey key) {
         owned.remove(key);
     }
 
-    boolean has(Key key, long generation) {
+    boolean has(OwnedKey key, long generation) {
         Owned partition = owned.get(key);
         return partition != null && partition.generation == generation;
     }
@@ -96,7 +96,7 @@ final class OwnedPartitions {
      *     offset beyond the messages sent to it
      */
     void requireSent(ConsumeCommit commit) {
-        Owned partition = owned.get(new Key(commit.getTopic(), commit.getPartition()));
+        Owned partition = owned.get(new OwnedKey(commit.getTopic(), commit.getPartition()));
         if (partition == null || partition.generation != commit.getGeneration()) {
             throw BrokerException.of(
                     Reason.COMMIT_FENCED,

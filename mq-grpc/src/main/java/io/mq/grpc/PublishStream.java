@@ -50,7 +50,7 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
     private final ScheduledExecutorService timer;
     private final MemoryAccount journalMemory;
     private final Runnable resume;
-    private final FrameShares shares;
+    private final InFlightFrameLimit shares;
     private final Runnable onEnded;
     private final Inbox<Outcome> outcomes;
 
@@ -96,9 +96,9 @@ final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.
             Executor loop,
             ScheduledExecutorService timer,
             MemoryAccount journalMemory,
-            FrameShares shares,
+            InFlightFrameLimit shares,
             Runnable onEnded) {
-        this.session = session.lasting(this::endLater);
+        this.session = session.longLived(this::endLater);
         this.call = call;
         this.loop = loop;
         this.timer = timer;

@@ -2,7 +2,7 @@ package io.mq.grpc;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.BatchPublisher.Start;
-import io.mq.core.broker.ProducerOpening;
+import io.mq.core.broker.ProducerOpenRequest;
 import io.mq.core.broker.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -26,7 +26,7 @@ final class PublishStreamMessages {
     private PublishStreamMessages() {}
 
     /** @throws BrokerException if {@code after_epoch} is negative, or is set without a producer id */
-    static ProducerOpening opening(PublishStreamInit init) {
+    static ProducerOpenRequest opening(PublishStreamInit init) {
         if (init.hasAfterEpoch() && (init.getAfterEpoch() < 0 || init.getProducerId() == 0)) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
@@ -34,7 +34,7 @@ final class PublishStreamMessages {
                             .formatted(init.getAfterEpoch()),
                     Map.of("field", "after_epoch"));
         }
-        return new ProducerOpening(
+        return new ProducerOpenRequest(
                 init.getTopic(),
                 init.getProducerId(),
                 init.hasAfterEpoch() ? OptionalInt.of(init.getAfterEpoch()) : OptionalInt.empty(),

@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.session.Session;
 import io.mq.proto.CancelScheduledResponse;
 import io.mq.proto.EditMessageRequest;
@@ -27,12 +27,12 @@ import java.util.function.Function;
 
 /** Implements the unary calls for queue groups and scheduled messages. */
 final class QueueCalls {
-    private final SignedCalls calls;
-    private final Answers answers;
+    private final AuthInterceptor calls;
+    private final UnaryResponder responses;
 
-    QueueCalls(SignedCalls calls, Answers answers) {
+    QueueCalls(AuthInterceptor calls, UnaryResponder responses) {
         this.calls = calls;
-        this.answers = answers;
+        this.responses = responses;
     }
 
     /** Returns a copy of the service in which this class handles the queue calls. */
@@ -48,7 +48,7 @@ final class QueueCalls {
                                 asked.getTopic(),
                                 asked.getConsumerGroup(),
                                 asked.getSettlementsList(),
-                                answers.loop()),
+                                responses.loop()),
                         Function.<SettleResponse>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
@@ -104,40 +104,40 @@ final class QueueCalls {
 
     private <Q, R, A> ServerCalls.UnaryMethod<Q, A> answer(
             BiFunction<Session, Q, CompletableFuture<R>> call, Function<R, A> toProto) {
-        return (request, caller) -> answers.send(caller, () -> call.apply(calls.ofCurrentCall(), request), toProto);
+        return (request, caller) -> responses.send(caller, () -> call.apply(calls.ofCurrentCall(), request), toProto);
     }
 
     private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
         ServerCallStreamObserver<ReceiveResponse> call = (ServerCallStreamObserver<ReceiveResponse>) caller;
-        Outlet outlet = Outlets.ofCurrentCall();
-        Executor loop = answers.loop();
-        call.setOnCloseHandler(outlet::end);
-        answers.send(caller, () -> {
-            CompletableFuture<Parcel> leased = calls.ofCurrentCall()
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
+        Executor loop = responses.loop();
+        call.setOnCloseHandler(outbound::end);
+        responses.send(caller, () -> {
+            CompletableFuture<LeasedBatch> leased = calls.ofCurrentCall()
                     .queues()
                     .receive(
                             QueueMessages.request(request, ClientAddress.ofCurrentCall()),
                             request.getMessagesMax(),
                             Times.duration("wait", request.getWait()));
-            CompletableFuture<List<LeasedMessage>> answer = leased.thenComposeAsync(
-                            parcel -> outlet.read(() -> leased, Parcel::bytes, loop), loop)
-                    .thenComposeAsync(Parcel::open, loop);
+            CompletableFuture<List<LeasedMessage>> response = leased.thenComposeAsync(
+                            leasedBatch -> outbound.read(() -> leased, LeasedBatch::bytes, loop), loop)
+                    .thenComposeAsync(LeasedBatch::open, loop);
             call.setOnCancelHandler(() -> {
-                outlet.end();
+                outbound.end();
                 // Release the leases only if the response is not complete yet. Otherwise the client may have received
                 // it.
-                if (!answer.isDone() && !leased.cancel(false)) {
-                    var unused = leased.thenAcceptAsync(Parcel::release, loop);
+                if (!response.isDone() && !leased.cancel(false)) {
+                    var unused = leased.thenAcceptAsync(LeasedBatch::release, loop);
                 }
             });
-            return answer.thenCombineAsync(
-                    leased, (messages, parcel) -> QueueMessages.toProto(messages, parcel.lease()), loop);
+            return response.thenCombineAsync(
+                    leased, (messages, leasedBatch) -> QueueMessages.toProto(messages, leasedBatch.lease()), loop);
         });
     }
 
     private void list(ListQueuedMessagesRequest request, StreamObserver<ListQueuedMessagesResponse> caller) {
         Session session = calls.ofCurrentCall();
-        answers.sendLarge(
+        responses.sendLarge(
                 caller,
                 () -> session.queues()
                         .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),

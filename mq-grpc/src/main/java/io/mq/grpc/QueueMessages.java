@@ -105,16 +105,16 @@ final class QueueMessages {
     }
 
     private static SettleResponse toProto(List<io.mq.proto.Settlement> asked, List<Settlement.Result> results) {
-        SettleResponse.Builder answer = SettleResponse.newBuilder();
+        SettleResponse.Builder response = SettleResponse.newBuilder();
         for (int i = 0; i < results.size(); i++) {
             SettleResult.Builder result = SettleResult.newBuilder()
                     .setToken(asked.get(i).getToken())
                     .setActionValue(asked.get(i).getActionValue());
             results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
             results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
-            answer.addResults(result);
+            response.addResults(result);
         }
-        return answer.build();
+        return response.build();
     }
 
     /** Returns the broker's enum constant that has the same name as the given protobuf constant. */

@@ -4,8 +4,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Membership.Parting;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.Membership.LeaveReason;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.session.Session;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 /** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
-final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mode {
+final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
     /** The stream stops reading requests when this many settlements are in progress or have unread responses. */
     private static final int UNANSWERED_MAX = 4000;
 
@@ -43,12 +43,12 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
 
     QueueStream(
             Session session,
-            ServerCallStreamObserver<RawAnswer> call,
-            Outlet outlet,
+            ServerCallStreamObserver<RawResponse> call,
+            OutboundFlow outbound,
             Executor loop,
             ConsumeConfig config,
             String client) {
-        super(session, call, outlet, loop, config.scheduler());
+        super(session, call, outbound, loop, config.scheduler());
         this.config = config;
         this.client = client;
     }
@@ -113,12 +113,12 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
     }
 
     private void say(ConsumeResponse.Builder response) {
-        call.onNext(RawAnswer.of(response.build()));
+        call.onNext(RawResponse.of(response.build()));
     }
 
     @Override
     void joined() {
-        call.onNext(RawAnswer.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
+        call.onNext(RawResponse.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
         heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
             if (!hasEnded() && call.isReady()) {
                 call.onNext(ConsumeMessages.heartbeat(Map.of()));
@@ -138,14 +138,14 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
     }
 
     @Override
-    void send(List<LeasedMessage> messages, Parcel parcel) {
+    void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         if (!messages.isEmpty()) {
             credit.take(
                     messages.size(),
                     messages.stream()
                             .mapToLong(leased -> leased.message().record().sizeInBytes())
                             .sum());
-            say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, parcel.lease())));
+            say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease())));
         }
     }
 
@@ -169,7 +169,7 @@ final class QueueStream extends WorkerCall<RawAnswer> implements ConsumeCall.Mod
     }
 
     private void finishIfAnswered() {
-        if (isHalfClosed && settling == 0 && leave(Parting.FINISHED)) {
+        if (isHalfClosed && settling == 0 && leave(LeaveReason.FINISHED)) {
             call.onCompleted();
         }
     }

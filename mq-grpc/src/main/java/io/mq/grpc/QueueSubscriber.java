@@ -2,7 +2,7 @@ package io.mq.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.session.Session;
 import io.mq.proto.Message;
 import io.mq.proto.SubscribeRequest;
@@ -16,13 +16,13 @@ final class QueueSubscriber extends WorkerCall<Message> {
     QueueSubscriber(
             Session session,
             ServerCallStreamObserver<Message> call,
-            Outlet outlet,
+            OutboundFlow outbound,
             Executor loop,
             ScheduledExecutorService timer) {
-        super(session, call, outlet, loop, timer);
+        super(session, call, outbound, loop, timer);
         call.setOnReadyHandler(this::drained);
         call.setOnCancelHandler(this::cancelled);
-        call.setOnCloseHandler(outlet::end);
+        call.setOnCloseHandler(outbound::end);
     }
 
     void begin(SubscribeRequest request, String client) {
@@ -43,7 +43,7 @@ final class QueueSubscriber extends WorkerCall<Message> {
     }
 
     @Override
-    void send(List<LeasedMessage> messages, Parcel parcel) {
+    void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         messages.forEach(message -> call.onNext(QueueMessages.toProto(message)));
     }
 }

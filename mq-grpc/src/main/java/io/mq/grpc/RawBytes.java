@@ -32,7 +32,7 @@ final class RawBytes implements Marshaller<InputStream> {
      * bidirectional streaming, because gRPC does not report readiness for single-request calls. The type makes no
      * difference on the wire.
      */
-    static MethodDescriptor<InputStream, InputStream> passedOn(MethodDescriptor<?, ?> method) {
+    static MethodDescriptor<InputStream, InputStream> forwarded(MethodDescriptor<?, ?> method) {
         return method.toBuilder(MARSHALLER, MARSHALLER)
                 .setType(MethodType.BIDI_STREAMING)
                 .build();
@@ -43,13 +43,13 @@ final class RawBytes implements Marshaller<InputStream> {
      * decompressed into memory for this. gRPC enforces the maximum message size during decompression.
      */
     static InputStream ofKnownLength(InputStream message) throws IOException {
-        return message instanceof KnownLength ? message : new Restored(message.readAllBytes());
+        return message instanceof KnownLength ? message : new Decompressed(message.readAllBytes());
     }
 
     /** Copies a message to the heap, so that it can be read after the callback that delivered it has returned. */
     static InputStream kept(InputStream message) {
         try {
-            return new Restored(message.readAllBytes());
+            return new Decompressed(message.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -57,14 +57,14 @@ final class RawBytes implements Marshaller<InputStream> {
 
     /** Returns the bytes of a message from {@link #kept}, without consuming the stream. */
     static byte[] peek(InputStream kept) {
-        return ((Restored) kept).content;
+        return ((Decompressed) kept).content;
     }
 
-    private static final class Restored extends ByteArrayInputStream implements KnownLength {
+    private static final class Decompressed extends ByteArrayInputStream implements KnownLength {
 
         private final byte[] content;
 
-        Restored(byte[] message) {
+        Decompressed(byte[] message) {
             super(message);
             content = message;
         }

@@ -27,12 +27,12 @@ final class RawMethods {
     <Q, A> RawMethods replace(
             MethodDescriptor<?, ?> method,
             Marshaller<Q> requests,
-            Marshaller<A> answers,
+            Marshaller<A> responses,
             ServerCallHandler<Q, A> handler) {
         replaced.put(
                 method.getFullMethodName(),
                 ServerMethodDefinition.create(
-                        method.toBuilder(requests, answers).build(), handler));
+                        method.toBuilder(requests, responses).build(), handler));
         return this;
     }
 

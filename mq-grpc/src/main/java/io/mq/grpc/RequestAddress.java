@@ -88,7 +88,7 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
     }
 
     /** Returns the key that selects the coordinator: the group's name, or the first topic if there is no group. */
-    String home() {
+    String coordinatorKey() {
         return group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group;
     }
 
@@ -108,9 +108,9 @@ record RequestAddress(String group, List<String> topics, boolean wantsMessages, 
             int number = shard.getAsInt();
             return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
         }
-        return wantsMessages && broker.feedsConsumers() && !broker.isQueueGroup(group)
+        return wantsMessages && broker.servesFetchSessions() && !broker.isQueueGroup(group)
                 ? Leadership.ALONE
-                : broker.home(home());
+                : broker.groupCoordinator(coordinatorKey());
     }
 
     /** Returns whether calls of this method are routed by their first request. */

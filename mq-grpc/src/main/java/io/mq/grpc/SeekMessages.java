@@ -34,9 +34,9 @@ final class SeekMessages {
     }
 
     static SeekResponse toProto(List<Sought> partitions) {
-        SeekResponse.Builder answer = SeekResponse.newBuilder();
-        partitions.forEach(partition -> answer.addPartitions(toProto(partition)));
-        return answer.build();
+        SeekResponse.Builder response = SeekResponse.newBuilder();
+        partitions.forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
     }
 
     private static SoughtPartition toProto(Sought sought) {

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Bounds the memory of responses that gRPC buffers for slow or stalled clients. Large messages are charged to the
- * {@link SendRoom} instead. When half of the budget is in use, each call may buffer less. When the budget is exceeded,
+ * {@link LargeSendBudget} instead. When half of the budget is in use, each call may buffer less. When the budget is exceeded,
  * the call that has been stalled longest is reset.
  *
  * <p>Thread-safe.
@@ -47,7 +47,7 @@ final class SendBuffers {
         return memory.isHalfFull();
     }
 
-    /** Returns whether new messages should wait for the {@link SendRoom}, so that this budget need not reset calls. */
+    /** Returns whether new messages should wait for the {@link LargeSendBudget}, so that this budget need not reset calls. */
     boolean isNearlyFull() {
         return memory.used() >= memory.limit() / 4 * 3;
     }
@@ -66,8 +66,8 @@ final class SendBuffers {
      *
      * @param sentBytes returns the number of bytes that the call has sent so far
      */
-    <Q, A> Call<Q, A> charge(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
-        return new Call<>(call, outlet, sentBytes);
+    <Q, A> Call<Q, A> charge(ServerCall<Q, A> call, OutboundFlow outbound, LongSupplier sentBytes) {
+        return new Call<>(call, outbound, sentBytes);
     }
 
     private void add(Call<?, ?> call, long bytes) {
@@ -86,7 +86,7 @@ final class SendBuffers {
             }
         }
         for (Call<?, ?> each : evicted) {
-            each.outlet.reset();
+            each.outbound.reset();
             LOG.log(
                     Level.INFO,
                     "Ended a call whose client is not reading responses: {0}",
@@ -108,7 +108,7 @@ final class SendBuffers {
      */
     final class Call<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        private final Outlet outlet;
+        private final OutboundFlow outbound;
         private final LongSupplier sentBytes;
 
         /** The ready threshold that the handler has set, initially gRPC's default. */
@@ -124,9 +124,9 @@ final class SendBuffers {
         /** Guarded by the {@link SendBuffers} lock. */
         private boolean hasEnded;
 
-        private Call(ServerCall<Q, A> call, Outlet outlet, LongSupplier sentBytes) {
+        private Call(ServerCall<Q, A> call, OutboundFlow outbound, LongSupplier sentBytes) {
             super(call);
-            this.outlet = outlet;
+            this.outbound = outbound;
             this.sentBytes = sentBytes;
         }
 
@@ -153,7 +153,7 @@ final class SendBuffers {
             long before = sentBytes.getAsLong();
             super.sendMessage(message);
             messages++;
-            if (outlet.isSending()) {
+            if (outbound.isSending()) {
                 return;
             }
             long bytes = sentBytes.getAsLong() - before;

@@ -29,14 +29,14 @@ final class TopicMessages {
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
-        io.mq.proto.TopicConfig.Builder answer = io.mq.proto.TopicConfig.newBuilder();
-        config.shownRetention().map(Times::toProto).ifPresent(answer::setRetention);
-        config.shownRetentionBytes().ifPresent(answer::setRetentionBytes);
-        config.messageBytesMax().ifPresent(answer::setMessageBytesMax);
-        config.validateCompressed().ifPresent(answer::setValidateCompressed);
-        config.lifetime().ttl().map(Times::toProto).ifPresent(answer::setTtl);
-        config.lifetime().keepUnsettled().ifPresent(answer::setKeepUnsettled);
-        return answer.build();
+        io.mq.proto.TopicConfig.Builder response = io.mq.proto.TopicConfig.newBuilder();
+        config.shownRetention().map(Times::toProto).ifPresent(response::setRetention);
+        config.shownRetentionBytes().ifPresent(response::setRetentionBytes);
+        config.messageBytesMax().ifPresent(response::setMessageBytesMax);
+        config.validateCompressed().ifPresent(response::setValidateCompressed);
+        config.lifetime().ttl().map(Times::toProto).ifPresent(response::setTtl);
+        config.lifetime().keepUnsettled().ifPresent(response::setKeepUnsettled);
+        return response.build();
     }
 
     static TopicSummary toSummary(TopicDescription description) {
@@ -49,7 +49,7 @@ final class TopicMessages {
     }
 
     static io.mq.proto.TopicDescription toProto(TopicDescription description) {
-        io.mq.proto.TopicDescription.Builder answer = io.mq.proto.TopicDescription.newBuilder()
+        io.mq.proto.TopicDescription.Builder response = io.mq.proto.TopicDescription.newBuilder()
                 .setName(description.topic().name())
                 .setId(description.topic().id())
                 .setScheduled(description.scheduled())
@@ -57,8 +57,8 @@ final class TopicMessages {
                 .setCreatedAt(Times.toProto(description.topic().createdAt()))
                 .setMessages(description.messages())
                 .setBytes(description.bytes());
-        description.partitions().forEach(partition -> answer.addPartitions(toProto(partition)));
-        return answer.build();
+        description.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
     }
 
     private static io.mq.proto.PartitionDescription toProto(PartitionDescription partition) {

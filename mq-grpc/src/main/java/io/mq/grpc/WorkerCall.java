@@ -4,8 +4,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.error.BrokerException;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.Membership;
-import io.mq.core.queue.Membership.Parting;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.Membership.LeaveReason;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.queue.Worker;
 import io.mq.core.session.Session;
@@ -24,41 +24,41 @@ abstract class WorkerCall<A> implements Worker {
     final Session session;
     final ServerCallStreamObserver<A> call;
     final Executor loop;
-    private final Outlet outlet;
-    private final ConsumerPace pace;
+    private final OutboundFlow outbound;
+    private final ConsumerThrottle pace;
 
     /** Null until the worker has joined the group. */
     private Membership membership;
 
     /** The reason why the worker left. Null while the call is open. */
-    private Parting parting;
+    private LeaveReason parting;
 
     /** The leased batch that is waiting for send memory, or null. */
-    private Parcel waiting;
+    private LeasedBatch waiting;
 
     /** Whether the dispatcher has handed over a leased batch that has not been passed to gRPC yet. */
     private volatile boolean isSending;
 
-    private volatile int room;
+    private volatile int capacity;
 
     WorkerCall(
-            Session signedIn,
+            Session authenticated,
             ServerCallStreamObserver<A> call,
-            Outlet outlet,
+            OutboundFlow outbound,
             Executor loop,
             ScheduledExecutorService timer) {
         this.call = call;
-        this.outlet = outlet;
+        this.outbound = outbound;
         this.loop = loop;
-        this.session = signedIn.lasting(this::end);
-        this.pace = new ConsumerPace(session, timer, () -> loop.execute(this::resume));
-        outlet.onAdmitted(() -> loop.execute(this::open));
+        this.session = authenticated.longLived(this::end);
+        this.pace = new ConsumerThrottle(session, timer, () -> loop.execute(this::resume));
+        outbound.onAdmitted(() -> loop.execute(this::open));
     }
 
     /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
 
-    abstract void send(List<LeasedMessage> messages, Parcel parcel);
+    abstract void send(List<LeasedMessage> messages, LeasedBatch leasedBatch);
 
     /** Called when the worker has joined the group, before the first message is sent. */
     void joined() {}
@@ -91,65 +91,65 @@ abstract class WorkerCall<A> implements Worker {
      * Recomputes the available credit and wakes the dispatcher if there is any. Call whenever it may have increased.
      */
     final void resume() {
-        measureRoom();
-        if (room > 0) {
+        updateCapacity();
+        if (capacity > 0) {
             membership.resume();
         }
     }
 
-    private void measureRoom() {
-        boolean isOpen = membership != null && !hasEnded() && outlet.isFree() && !pace.isPausing() && call.isReady();
-        room = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
+    private void updateCapacity() {
+        boolean isOpen = membership != null && !hasEnded() && outbound.isFree() && !pace.isPausing() && call.isReady();
+        capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
     }
 
     void drained() {
-        outlet.ready();
+        outbound.ready();
         resume();
     }
 
     @Override
-    public final int room() {
-        return isSending ? 0 : room;
+    public final int availableCredit() {
+        return isSending ? 0 : capacity;
     }
 
     @Override
-    public final void take(Parcel parcel) {
+    public final void take(LeasedBatch leasedBatch) {
         isSending = true;
         loop.execute(() -> {
-            waiting = parcel;
+            waiting = leasedBatch;
             open();
         });
     }
 
     private void open() {
-        Parcel parcel = waiting;
-        if (parcel == null || !(hasEnded() || outlet.hasRoom(parcel.bytes()))) {
+        LeasedBatch leasedBatch = waiting;
+        if (leasedBatch == null || !(hasEnded() || outbound.tryReserve(leasedBatch.bytes()))) {
             return;
         }
         waiting = null;
         if (hasEnded()) {
-            parcel.release();
+            leasedBatch.release();
             return;
         }
-        var unused = parcel.open()
+        var unused = leasedBatch.open()
                 .whenCompleteAsync(
                         (messages, failure) -> {
                             if (failure != null) {
                                 fail(failure);
                             } else if (hasEnded()) {
-                                parcel.release();
+                                leasedBatch.release();
                             } else {
-                                hand(messages, parcel);
+                                hand(messages, leasedBatch);
                             }
                         },
                         loop);
     }
 
-    private void hand(List<LeasedMessage> messages, Parcel parcel) {
-        outlet.send(() -> send(messages, parcel));
-        pace.sent(messages.size(), parcel.bytes());
+    private void hand(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+        outbound.send(() -> send(messages, leasedBatch));
+        pace.sent(messages.size(), leasedBatch.bytes());
         // Update the credit before clearing {@code isSending}, so that the dispatcher never sees a stale value.
-        measureRoom();
+        updateCapacity();
         isSending = false;
         resume();
     }
@@ -160,23 +160,23 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     final void fail(Throwable reason) {
-        if (leave(Parting.SENT_AWAY) && !call.isCancelled()) {
+        if (leave(LeaveReason.SENT_AWAY) && !call.isCancelled()) {
             call.onError(StatusMapping.toException(reason));
         }
     }
 
     public final void cancelled() {
-        outlet.end();
-        leave(Parting.GONE);
+        outbound.end();
+        leave(LeaveReason.GONE);
     }
 
     /** Leaves the group and releases the call's resources. Returns false if the worker has already left. */
-    final boolean leave(Parting how) {
+    final boolean leave(LeaveReason how) {
         if (hasEnded()) {
             return false;
         }
         parting = how;
-        room = 0;
+        capacity = 0;
         open();
         if (membership != null) {
             membership.leave(how);

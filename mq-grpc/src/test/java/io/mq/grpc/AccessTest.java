@@ -23,7 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TestPasswords;
@@ -312,20 +312,20 @@ class AccessTest {
                 .isNotNull();
         Metadata headers = new Metadata();
         if (authorization != null) {
-            headers.put(SignedCalls.AUTHORIZATION, authorization);
+            headers.put(AuthInterceptor.AUTHORIZATION, authorization);
         }
-        CompletableFuture<Code> answer = new CompletableFuture<>();
+        CompletableFuture<Code> response = new CompletableFuture<>();
         ClientCall<Q, A> call = server.channel().newCall(method, CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(A message) {
-                        answer.complete(Code.OK);
+                        response.complete(Code.OK);
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        answer.complete(status.getCode());
+                        response.complete(status.getCode());
                     }
                 },
                 headers);
@@ -336,9 +336,9 @@ class AccessTest {
         }
         if (method.getBareMethodName().equals("Subscribe")) {
             // There is no message to deliver, so an authorized call stays open without a response.
-            answer.completeOnTimeout(Code.OK, 300, TimeUnit.MILLISECONDS);
+            response.completeOnTimeout(Code.OK, 300, TimeUnit.MILLISECONDS);
         }
-        Code code = answer.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        Code code = response.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         call.cancel("seen enough", null);
         return code;
     }
@@ -352,8 +352,8 @@ class AccessTest {
 
     @Test
     @Tag("slow")
-    void connectionThatOnlyGuessesIsAnsweredNoMoreAndOthersAre() throws Exception {
-        for (int i = 0; i < GuessWatch.GUESSES_MAX; i++) {
+    void connectionWithOnlyFailedLoginsIsThrottledAndOthersAreServed() throws Exception {
+        for (int i = 0; i < ConnectionLoginThrottle.FAILED_LOGINS_MAX; i++) {
             assertThat(call(AdminServiceGrpc.getPingMethod(), "Bearer mq_" + i)).isEqualTo(Code.UNAUTHENTICATED);
         }
         PingRequest ping = PingRequest.getDefaultInstance();
@@ -378,8 +378,8 @@ class AccessTest {
     void openStreamEndsWhenItsRuleIsGone() {
         AccessRule rule = new AccessRule(true, Subject.user("stranger"), Permission.parse("consume topic:orders"));
         put(rule.toEntry());
-        Tail tail = subscribe("stranger");
-        Tail other = subscribe("admin");
+        SubscribeClient tail = subscribe("stranger");
+        SubscribeClient other = subscribe("admin");
         server.broker().accessEntries().delete(rule.toEntry().key()).join();
         assertThat(tail.awaitEnd().getStatus().getCode()).isEqualTo(Code.PERMISSION_DENIED);
         assertThat(other.end()).isEmpty();
@@ -392,9 +392,9 @@ class AccessTest {
         AccessEntry token = AccessToken.of("mq_job", "admin", "job", Instant.EPOCH, Optional.empty(), List.of())
                 .toEntry();
         put(token);
-        Tail byPassword = subscribe("reader");
-        Tail byToken = subscribe(sending("Bearer mq_job"));
-        Tail other = subscribe("admin");
+        SubscribeClient byPassword = subscribe("reader");
+        SubscribeClient byToken = subscribe(sending("Bearer mq_job"));
+        SubscribeClient other = subscribe("admin");
 
         put(new User("reader", hash("changed"), Set.of("consumer"), ""));
         server.broker().accessEntries().delete(token.key()).join();
@@ -407,7 +407,7 @@ class AccessTest {
     @Test
     void oversizedTokenEndsOnlyItsOwnCall() throws Exception {
         MethodDescriptor<?, ?> ping = AdminServiceGrpc.getPingMethod();
-        Tail other = subscribe("admin");
+        SubscribeClient other = subscribe("admin");
 
         assertThat(call(ping, "Bearer mq_" + "x".repeat(36_000))).isEqualTo(Code.UNAUTHENTICATED);
         // HTTP/2 itself refuses headers beyond the size that the server has announced.
@@ -421,7 +421,7 @@ class AccessTest {
     @Tag("slow")
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
         put(new io.mq.core.access.Quota(
-                        Subject.user("stranger"), Map.of(Bound.PUBLISH_BYTES, 100_000L, Bound.CONSUME_BYTES, 100_000L))
+                        Subject.user("stranger"), Map.of(QuotaLimit.PUBLISH_BYTES, 100_000L, QuotaLimit.CONSUME_BYTES, 100_000L))
                 .toEntry());
         put(new AccessRule(true, Subject.user("stranger"), Permission.parse("all topic:orders")).toEntry());
         MessageQueueServiceBlockingStub queue = server.queue().withInterceptors(signedIn("stranger"));
@@ -435,7 +435,7 @@ class AccessTest {
                 .hasMessageContaining("quota");
         server.queue().withInterceptors(signedIn("admin")).publish(large);
 
-        Tail tail = subscribe("stranger");
+        SubscribeClient tail = subscribe("stranger");
         server.queue().withInterceptors(signedIn("admin")).publish(large);
         server.queue().withInterceptors(signedIn("admin")).publish(large);
         long start = System.nanoTime();
@@ -481,16 +481,16 @@ class AccessTest {
 
     private static ClientInterceptor sending(String authorization) {
         Metadata headers = new Metadata();
-        headers.put(SignedCalls.AUTHORIZATION, authorization);
+        headers.put(AuthInterceptor.AUTHORIZATION, authorization);
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    private Tail subscribe(String user) {
+    private SubscribeClient subscribe(String user) {
         return subscribe(signedIn(user));
     }
 
-    private Tail subscribe(ClientInterceptor credentials) {
-        return Tail.reading(
+    private SubscribeClient subscribe(ClientInterceptor credentials) {
+        return SubscribeClient.reading(
                 server.calls().withInterceptors(credentials),
                 SubscribeRequest.newBuilder().setTopic(ORDERS).build());
     }

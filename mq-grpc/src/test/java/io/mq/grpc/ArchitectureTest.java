@@ -78,14 +78,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule everyContinuationNamesItsExecutor = noClasses()
             .that()
-            .doNotBelongToAnyOf(Inbox.class, Outlet.class)
+            .doNotBelongToAnyOf(Inbox.class, OutboundFlow.class)
             .should()
             .callMethodWhere(DescribedPredicate.describe(
                     "that continues a future without an executor",
                     call -> call.getTargetOwner().isAssignableTo(CompletionStage.class)
                             && call.getName()
                                     .matches("(then|when|handle|exceptionally|accept|apply|run|supply|delayed).*")
-                            && !(call.getOriginOwner().isEquivalentTo(SignedCalls.class)
+                            && !(call.getOriginOwner().isEquivalentTo(AuthInterceptor.class)
                                     && call.getName().equals("handle"))
                             && call.getTarget().getRawParameterTypes().stream()
                                     .noneMatch(type -> type.isEquivalentTo(Executor.class))));

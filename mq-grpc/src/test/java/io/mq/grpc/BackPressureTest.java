@@ -41,7 +41,7 @@ class BackPressureTest {
     void subscriberThatNeverReadsIsSentWhatItsWindowHoldsAndNoMore() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 2000, MESSAGE_BYTES);
-        Tail.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "c"));
+        SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "c"));
 
         awaitNothingMoreIsSent();
 
@@ -60,7 +60,7 @@ class BackPressureTest {
     void subscriberThatReadsLaterGetsEverythingInOrder() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 500, MESSAGE_BYTES);
-        Tail tail = Tail.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
+        SubscribeClient tail = SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
         awaitNothingMoreIsSent();
 
         tail.take(500);
@@ -72,7 +72,7 @@ class BackPressureTest {
     @Test
     void subscriberThatTakesOneAtATimeGetsEachWhenItAsks() {
         server.createTopic("t", 1);
-        Tail tail = Tail.notReading(server.calls(), Requests.reader("t"));
+        SubscribeClient tail = SubscribeClient.notReading(server.calls(), Requests.reader("t"));
         for (int i = 0; i < 5; i++) {
             server.publish("t", "m" + i);
         }
@@ -89,7 +89,7 @@ class BackPressureTest {
         var unused = server.queue()
                 .publish(Requests.message("t", new byte[1_000_000]).build());
 
-        Tail tail = Tail.reading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
+        SubscribeClient tail = SubscribeClient.reading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
 
         assertThat(tail.await(1).get(0).getPayload().size()).isEqualTo(1_000_000);
     }
@@ -107,12 +107,12 @@ class BackPressureTest {
             connections.add(smallWindow());
         }
         for (int i = 0; i < slowOnes; i++) {
-            Tail.notReading(
+            SubscribeClient.notReading(
                     MessageQueueServiceGrpc.newStub(connections.get(i % connections.size())), Requests.reader("t"));
         }
         await().until(() -> server.broker().status().subscriptions() == slowOnes);
 
-        Tail fast = server.subscribe(Requests.reader("t"));
+        SubscribeClient fast = server.subscribe(Requests.reader("t"));
         fast.await(2000);
         server.publish("t", "live");
         fast.await(2001);
@@ -125,7 +125,7 @@ class BackPressureTest {
     private long sentMessages() {
         return server.broker()
                 .status()
-                .figures()
+                .counters()
                 .of(server.broker().topics().describe("t").topic())
                 .deliveredMessages();
     }

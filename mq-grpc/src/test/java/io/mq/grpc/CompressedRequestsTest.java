@@ -42,7 +42,7 @@ class CompressedRequestsTest {
     /** Whether a call reaches the leader directly or is forwarded by another node. */
     private enum Way {
         DIRECT,
-        PASSED_ON
+        FORWARDED
     }
 
     @BeforeEach
@@ -79,7 +79,7 @@ class CompressedRequestsTest {
         assertThat(queue.publish(Requests.message("t", "single").build()).getOffset())
                 .isZero();
         assertThat(queue.publishBatch(request("small", large)).getBaseOffset()).isEqualTo(1);
-        Frames frames = Frames.open(calls);
+        PublishStreamClient frames = PublishStreamClient.open(calls);
         frames.init("t", 0);
         assertThat(frames.publish(0, ProducedBatches.of("framed", large))
                         .getWritten()
@@ -88,11 +88,11 @@ class CompressedRequestsTest {
         frames.complete();
 
         List<String> all = List.of("single", "small", large, "framed", large);
-        Consumption consumption = Consumption.open(calls);
+        ConsumeClient consumption = ConsumeClient.open(calls);
         consumption.init(ConsumeInit.newBuilder().addTopics("t").build());
         consumption.credit(100, 1 << 30);
         assertThat(consumption.nextPayloads(5)).isEqualTo(all);
-        assertThat(Tail.reading(calls, Requests.reader("t")).awaitTexts(5)).isEqualTo(all);
+        assertThat(SubscribeClient.reading(calls, Requests.reader("t")).awaitTexts(5)).isEqualTo(all);
     }
 
     private ManagedChannel compressing(ServerFixture server, String name, Function<OutputStream, OutputStream> codec) {
@@ -141,7 +141,7 @@ class CompressedRequestsTest {
     /** 200 MiB of zeros are 200 KiB on the wire. */
     @ParameterizedTest
     @EnumSource
-    void noMoreIsRestoredThanARequestMayHave(Way way) {
+    void decompressionStopsAtTheRequestSizeLimit(Way way) {
         ManagedChannel channel = compressing(at(way), "gzip", CompressedRequestsTest::zeros);
         MessageQueueServiceBlockingStub queue = ServerFixture.queue(channel).withCompression("gzip");
 
@@ -174,10 +174,10 @@ class CompressedRequestsTest {
     /** Flow control counts the decompressed size in memory, not the size on the wire. */
     @ParameterizedTest
     @EnumSource
-    void publisherIsHeldUpByTheirRestoredSize(Way way) throws Exception {
-        Frames frames = Frames.open(at(way).calls().withCompression("gzip"));
+    void flowControlCountsTheDecompressedSize(Way way) throws Exception {
+        PublishStreamClient frames = PublishStreamClient.open(at(way).calls().withCompression("gzip"));
         frames.init("t", 0);
-        leader.disk().holdForces();
+        leader.disk().holdFsyncs();
         int sent = 200;
         String payload = "x".repeat(512 << 10);
         for (int i = 0; i < sent; i++) {
@@ -186,7 +186,7 @@ class CompressedRequestsTest {
         await().until(leader.disk()::isHanging);
         await().during(Duration.ofMillis(500)).until(() -> !frames.hasResults());
 
-        leader.disk().releaseForces();
+        leader.disk().releaseFsyncs();
 
         for (int i = 0; i < sent; i++) {
             assertThat(frames.nextResult().getWritten().getBaseOffset()).isEqualTo(i);
@@ -195,16 +195,16 @@ class CompressedRequestsTest {
 
     /** A small compressed request must not be charged as if it had the maximum size. */
     @Test
-    void manySmallOnesArePassedOnAtOnce() throws Exception {
+    void manySmallRequestsAreForwardedConcurrently() throws Exception {
         MessageQueueServiceBlockingStub queue = front.queue().withCompression("gzip");
         var unused = queue.publish(Requests.message("t", "connected").build());
-        long before = front.broker().status().figures().forwarded().bytes();
+        long before = front.broker().status().counters().forwarded().bytes();
 
         assertThat(queue.publish(Requests.message("t", "x".repeat(1000)).build())
                         .getOffset())
                 .isEqualTo(1);
 
-        assertThat(front.broker().status().figures().forwarded().bytes() - before)
+        assertThat(front.broker().status().counters().forwarded().bytes() - before)
                 .isBetween(1000L, 1200L);
         assertThatCall(() -> queue.publish(Requests.message("nowhere", "x").build()))
                 .hasReason(Reason.TOPIC_NOT_FOUND);

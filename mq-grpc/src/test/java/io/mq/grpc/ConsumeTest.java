@@ -53,8 +53,8 @@ class ConsumeTest {
                         .build());
     }
 
-    private Consumption join(String consumer) throws InterruptedException {
-        return Consumption.join(server.calls(), "g", consumer, "t");
+    private ConsumeClient join(String consumer) throws InterruptedException {
+        return ConsumeClient.join(server.calls(), "g", consumer, "t");
     }
 
     @Test
@@ -62,7 +62,7 @@ class ConsumeTest {
         RecordBatch sent = ProducedBatches.compressed("a", "b");
         publish(sent);
         publish(ProducedBatches.of("c"));
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, MUCH);
 
         Assigned assigned = consumer.nextAssigned();
@@ -82,7 +82,7 @@ class ConsumeTest {
 
     @Test
     void newMessagesAreTailed() throws Exception {
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, MUCH);
         consumer.nextAssigned();
         for (int i = 0; i < 20; i++) {
@@ -96,7 +96,7 @@ class ConsumeTest {
         for (int i = 0; i < 5; i++) {
             publish(ProducedBatches.of("a" + i, "b" + i));
         }
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.nextAssigned();
         assertNothingComes(consumer);
 
@@ -113,7 +113,7 @@ class ConsumeTest {
         assertThat(consumer.nextPayloads(4)).hasSize(4);
     }
 
-    private static void assertNothingComes(Consumption consumer) {
+    private static void assertNothingComes(ConsumeClient consumer) {
         await().during(Duration.ofMillis(300))
                 .until(() -> consumer.pending().stream().noneMatch(ConsumeResponse::hasBatches));
     }
@@ -122,7 +122,7 @@ class ConsumeTest {
     void creditOfBytesLetsOneBatchOfAnySizePass() throws Exception {
         publish(ProducedBatches.of("x".repeat(500_000)));
         publish(ProducedBatches.of("y"));
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, 1);
         assertThat(consumer.nextPayloads(1).get(0)).hasSize(500_000);
         assertNothingComes(consumer);
@@ -133,7 +133,7 @@ class ConsumeTest {
     @Test
     void groupGoesOnWhereItHasCommitted() throws Exception {
         publish(ProducedBatches.of("a", "b", "c"));
-        Consumption first = join("c1");
+        ConsumeClient first = join("c1");
         first.credit(MUCH, MUCH);
         Assigned assigned = first.nextAssigned();
         first.nextPayloads(3);
@@ -143,18 +143,18 @@ class ConsumeTest {
         first.complete();
         first.awaitEnd();
 
-        Consumption second = join("c2");
+        ConsumeClient second = join("c2");
         second.credit(MUCH, MUCH);
         assertThat(second.nextAssigned().getOffset()).isEqualTo(2);
         Batches batches = second.nextBatches();
         assertThat(batches.getFromOffset()).isEqualTo(2);
-        assertThat(Consumption.payloads(batches)).containsExactly("c");
+        assertThat(ConsumeClient.payloads(batches)).containsExactly("c");
     }
 
     @Test
     void partitionGoesToTheNextConsumerWhenItWasReleased() throws Exception {
         server.createTopic("wide", 2);
-        Consumption first = Consumption.join(server.calls(), "g", "c1", "wide");
+        ConsumeClient first = ConsumeClient.join(server.calls(), "g", "c1", "wide");
         first.credit(MUCH, MUCH);
         Assigned one = first.nextAssigned();
         Assigned other = first.nextAssigned();
@@ -162,7 +162,7 @@ class ConsumeTest {
         publish("wide", 1, ProducedBatches.of("b"));
         assertThat(first.nextPayloads(2)).containsExactlyInAnyOrder("a", "b");
 
-        Consumption second = Consumption.join(server.calls(), "g", "c2", "wide");
+        ConsumeClient second = ConsumeClient.join(server.calls(), "g", "c2", "wide");
         second.credit(MUCH, MUCH);
         Revoked revoked = first.nextRevoked();
         Assigned moved = revoked.getPartition() == one.getPartition() ? one : other;
@@ -181,9 +181,9 @@ class ConsumeTest {
 
     @Test
     void partitionOfAConsumerThatIsGoneGoesToTheNext() throws Exception {
-        Consumption first = join("c1");
+        ConsumeClient first = join("c1");
         first.nextAssigned();
-        Consumption second = join("c2");
+        ConsumeClient second = join("c2");
         first.cancel();
         assertThat(second.nextAssigned().getTopic()).isEqualTo("t");
     }
@@ -191,7 +191,7 @@ class ConsumeTest {
     @Test
     void seekSendsAgainUnderANewGenerationAndFencesCommitsOfTheOld() throws Exception {
         publish(ProducedBatches.of("a", "b"));
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, MUCH);
         Assigned before = consumer.nextAssigned();
         consumer.nextPayloads(2);
@@ -217,7 +217,7 @@ class ConsumeTest {
     @Test
     void commitOfWhatWasNeverSentIsRefused() throws Exception {
         publish(ProducedBatches.of("a"));
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         Assigned assigned = consumer.nextAssigned();
         Committed refused = consumer.commit(assigned, 1);
         assertThat(refused.hasCommittedOffset()).isFalse();
@@ -230,7 +230,7 @@ class ConsumeTest {
     @Test
     void severalTopicsShareAStream() throws Exception {
         server.createTopic("u", 1);
-        Consumption consumer = Consumption.join(server.calls(), "g", "c1", "t", "u");
+        ConsumeClient consumer = ConsumeClient.join(server.calls(), "g", "c1", "t", "u");
         consumer.credit(MUCH, MUCH);
         publish("t", 0, ProducedBatches.of("a"));
         assertThat(consumer.nextBatches().getTopic()).isEqualTo("t");
@@ -241,7 +241,7 @@ class ConsumeTest {
     @Test
     void readerWithoutAGroupReadsEverythingAndCommitsNothing() throws Exception {
         publish(ProducedBatches.of("a"));
-        Consumption reader = Consumption.open(server.calls());
+        ConsumeClient reader = ConsumeClient.open(server.calls());
         reader.init(ConsumeInit.newBuilder().addTopics("t").build());
         reader.credit(MUCH, MUCH);
         Assigned assigned = reader.nextAssigned();
@@ -252,7 +252,7 @@ class ConsumeTest {
     @Test
     void idleConsumerHearsFromTheServerWithTheEnds() throws Exception {
         publish(ProducedBatches.of("a", "b"));
-        Consumption consumer = join("");
+        ConsumeClient consumer = join("");
         consumer.nextAssigned();
         Heartbeat heartbeat = consumer.next(ConsumeResponse::hasHeartbeat, ConsumeResponse::getHeartbeat);
         assertThat(heartbeat.getEndsList()).hasSize(1);
@@ -269,7 +269,7 @@ class ConsumeTest {
         assertRefused(init(ConsumeInit.newBuilder()), "topics");
         assertRefused(init(ConsumeInit.newBuilder().addTopics("t").addTopics("t")), "topics");
         assertRefused(init(ConsumeInit.newBuilder().addTopics("t").setAckModeValue(9)), "ack_mode");
-        Consumption unknown = Consumption.open(server.calls());
+        ConsumeClient unknown = ConsumeClient.open(server.calls());
         unknown.send(init(ConsumeInit.newBuilder().addTopics("t").addTopics("nope")));
         assertThatEnd(unknown.awaitFailure()).hasCode(Code.NOT_FOUND).hasReason(Reason.TOPIC_NOT_FOUND);
     }
@@ -279,7 +279,7 @@ class ConsumeTest {
     }
 
     private void assertRefused(ConsumeRequest request, String field) throws Exception {
-        Consumption consumer = Consumption.open(server.calls());
+        ConsumeClient consumer = ConsumeClient.open(server.calls());
         consumer.send(request);
         assertThatEnd(consumer.awaitFailure())
                 .hasCode(Code.INVALID_ARGUMENT)
@@ -293,7 +293,7 @@ class ConsumeTest {
                 Credit.newBuilder().setMessages(-1).build(),
                 Credit.newBuilder().setBytes(-1).build(),
                 Credit.newBuilder().setBytes(Long.MAX_VALUE).build())) {
-            Consumption consumer = join("c1");
+            ConsumeClient consumer = join("c1");
             consumer.credit(1, 1);
             consumer.credit(credit.getMessages(), credit.getBytes());
             assertThatEnd(consumer.awaitFailure())
@@ -308,15 +308,15 @@ class ConsumeTest {
         for (int i = 0; i < 200; i++) {
             publish(ProducedBatches.of(payload));
         }
-        List<Consumption> stuck = new ArrayList<>();
+        List<ConsumeClient> stuck = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            Consumption consumer = Consumption.openWithoutReading(
+            ConsumeClient consumer = ConsumeClient.openWithoutReading(
                     MessageQueueServiceGrpc.newStub(server.newChannel(channel -> channel.flowControlWindow(64 << 10))));
             consumer.init(ConsumeInit.newBuilder().addTopics("t").build());
             consumer.credit(MUCH, MUCH);
             stuck.add(consumer);
         }
-        Consumption sound = Consumption.open(server.calls());
+        ConsumeClient sound = ConsumeClient.open(server.calls());
         sound.init(ConsumeInit.newBuilder().addTopics("t").build());
         sound.credit(MUCH, MUCH);
         assertThat(sound.nextPayloads(200)).hasSize(200).containsOnly(payload);
@@ -328,7 +328,7 @@ class ConsumeTest {
 
     @Test
     void deletedTopicEndsTheStream() throws Exception {
-        Consumption consumer = join("c1");
+        ConsumeClient consumer = join("c1");
         consumer.nextAssigned();
         var unused = server.queue()
                 .deleteTopic(

@@ -38,7 +38,7 @@ class ConsumerGroupsTest {
             server.queue().publish(Requests.message("t", "x").setPartition(1).build());
         }
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
-        Tail tail = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         tail.await(2);
         await().untilAsserted(() ->
                 assertThat(describe("g").getPartitions(1).getPosition()).isEqualTo(3));
@@ -105,7 +105,7 @@ class ConsumerGroupsTest {
     @Test
     void groupThatNeverCommittedStaysUntilItIsDeleted() {
         server.createTopic("t", 1);
-        Tail tail = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         await().until(() -> describe("g").getPartitions(0).hasPosition());
 
         tail.cancel();

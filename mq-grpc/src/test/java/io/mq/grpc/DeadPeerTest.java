@@ -35,12 +35,12 @@ class DeadPeerTest {
         try (FreezableProxy proxy = FreezableProxy.to(server.address());
                 Socket mute = new Socket(
                         server.address().getAddress(), server.address().getPort())) {
-            Tail dead = Tail.reading(
+            SubscribeClient dead = SubscribeClient.reading(
                     MessageQueueServiceGrpc.newStub(server.newChannel(proxy.address(), builder -> {})),
                     Requests.member("t", "g", "dead"));
             dead.await(2);
             var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
-            Tail heir = server.subscribe(Requests.member("t", "g", "heir"));
+            SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
             await().until(() -> server.broker().status().subscriptions() == 2);
 
             proxy.freeze();

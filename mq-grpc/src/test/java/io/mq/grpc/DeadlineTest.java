@@ -30,7 +30,7 @@ class DeadlineTest {
 
     @Test
     void publishThatTheDiskHoldsUpEndsAtItsDeadline() {
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
 
         assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(server.channel())
                         .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
@@ -40,7 +40,7 @@ class DeadlineTest {
 
     @Test
     void publishWhoseDeadlineHasPassedMayBeStoredAllTheSameAndDisturbsNobody() {
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         for (int i = 0; i < 10; i++) {
             assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(server.channel())
                             .withDeadlineAfter(50, TimeUnit.MILLISECONDS)
@@ -48,7 +48,7 @@ class DeadlineTest {
                     .hasCode(Code.DEADLINE_EXCEEDED);
         }
         try (LogRecorder log = LogRecorder.ofWarnings()) {
-            server.disk().releaseForces();
+            server.disk().releaseFsyncs();
             long stored = server.publish("t", "after them").getOffset();
 
             assertThat(server.subscribe(Requests.reader("t")).awaitTexts((int) stored + 1))
@@ -60,7 +60,7 @@ class DeadlineTest {
 
     @Test
     void cancelledPublishesAreForgottenByTheirCallerAndDisturbNobody() throws Exception {
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         List<Future<PublishResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             calls.add(server.futures().publish(Requests.message("t", "m" + i).build()));
@@ -71,7 +71,7 @@ class DeadlineTest {
         }
 
         try (LogRecorder log = LogRecorder.ofWarnings()) {
-            server.disk().releaseForces();
+            server.disk().releaseFsyncs();
 
             for (int i = 0; i < 20; i++) {
                 Future<PublishResponse> call = calls.get(i);
@@ -116,7 +116,7 @@ class DeadlineTest {
             server.createTopic(topic, 1);
             Future<PublishResponse> first =
                     server.futures().publish(Requests.message(topic, "a").build());
-            Tail tail = server.subscribe(Requests.reader(topic));
+            SubscribeClient tail = server.subscribe(Requests.reader(topic));
             Future<PublishResponse> second =
                     server.futures().publish(Requests.message(topic, "b").build());
 

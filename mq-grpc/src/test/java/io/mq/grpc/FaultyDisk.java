@@ -26,18 +26,18 @@ final class FaultyDisk extends ForwardingDisk {
     }
 
     /** Makes subsequent journal fsync calls hang. */
-    synchronized void holdForces() {
+    synchronized void holdFsyncs() {
         fault = Fault.HANG;
     }
 
     /** Clears the fault and resumes any hanging fsync calls. */
-    synchronized void releaseForces() {
+    synchronized void releaseFsyncs() {
         fault = Fault.NONE;
         notifyAll();
     }
 
     /** Makes subsequent journal fsync calls fail. */
-    synchronized void failForces() {
+    synchronized void failFsyncs() {
         fault = Fault.FAIL;
         notifyAll();
     }
@@ -47,7 +47,7 @@ final class FaultyDisk extends ForwardingDisk {
         return hanging > 0;
     }
 
-    private synchronized void beforeForce(Path path) throws IOException {
+    private synchronized void beforeFsync(Path path) throws IOException {
         if (!path.getParent().endsWith("journal")) {
             return;
         }
@@ -70,7 +70,7 @@ final class FaultyDisk extends ForwardingDisk {
         return new ForwardingFile(file) {
             @Override
             public void force() throws IOException {
-                beforeForce(path);
+                beforeFsync(path);
                 super.force();
             }
         };

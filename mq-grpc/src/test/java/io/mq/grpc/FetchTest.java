@@ -48,13 +48,13 @@ class FetchTest {
         RecordBatch sent = ProducedBatches.compressed("a", "b");
         publish(sent);
         publish(ProducedBatches.of("c"));
-        FetchResponse answer = server.queue().fetch(from(1).build());
-        assertThat(answer.getStartOffset()).isZero();
-        assertThat(answer.getEndOffset()).isEqualTo(3);
-        assertThat(answer.getBatchesCount()).isEqualTo(2);
-        assertThat(answer.getBatches(0).getRecords()).isEqualTo(sent.getRecords());
-        assertThat(answer.getBatches(1).getBaseOffset()).isEqualTo(2);
-        assertThat(Records.parseFrom(answer.getBatches(1).getRecords())
+        FetchResponse response = server.queue().fetch(from(1).build());
+        assertThat(response.getStartOffset()).isZero();
+        assertThat(response.getEndOffset()).isEqualTo(3);
+        assertThat(response.getBatchesCount()).isEqualTo(2);
+        assertThat(response.getBatches(0).getRecords()).isEqualTo(sent.getRecords());
+        assertThat(response.getBatches(1).getBaseOffset()).isEqualTo(2);
+        assertThat(Records.parseFrom(response.getBatches(1).getRecords())
                         .getRecords(0)
                         .getPayload()
                         .toStringUtf8())

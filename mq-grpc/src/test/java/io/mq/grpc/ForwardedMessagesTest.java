@@ -2,7 +2,7 @@ package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.broker.ForwardingCounters;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import java.io.ByteArrayInputStream;
@@ -24,7 +24,7 @@ class ForwardedMessagesTest {
         private final AtomicInteger sent = new AtomicInteger();
 
         Direction() {
-            super(all, new ForwardedFigures(), Runnable::run);
+            super(all, new ForwardingCounters(), Runnable::run);
         }
 
         @Override

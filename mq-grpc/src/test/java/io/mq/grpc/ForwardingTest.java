@@ -13,7 +13,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
-import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.broker.ForwardingCounters;
 import io.mq.core.error.Reason;
 import io.mq.proto.AckMode;
 import io.mq.proto.AdminServiceGrpc;
@@ -103,13 +103,13 @@ class ForwardingTest {
     }
 
     @Test
-    void whatIsPassedOnIsCounted() {
+    void forwardedCallsAreCounted() {
         var unused = front.queue().publish(Requests.message("t", new byte[1000]).build());
 
-        ForwardedFigures figures = front.broker().status().figures().forwarded();
-        assertThat(figures.calls()).isEqualTo(1);
-        assertThat(figures.bytes()).isBetween(1000L, 1100L);
-        assertThat(leader.broker().status().figures().forwarded().calls()).isZero();
+        ForwardingCounters metrics = front.broker().status().counters().forwarded();
+        assertThat(metrics.calls()).isEqualTo(1);
+        assertThat(metrics.bytes()).isBetween(1000L, 1100L);
+        assertThat(leader.broker().status().counters().forwarded().calls()).isZero();
     }
 
     @Test
@@ -147,7 +147,7 @@ class ForwardingTest {
 
     @Test
     void streamOfManyFramesKeepsItsOrder() throws Exception {
-        Frames frames = Frames.open(front.calls());
+        PublishStreamClient frames = PublishStreamClient.open(front.calls());
         frames.init("t", 0);
         for (int i = 0; i < MANY; i++) {
             await().until(frames.call()::isReady);
@@ -166,7 +166,7 @@ class ForwardingTest {
     @Test
     void subscriptionEndsAtTheLeaderWithItsClient() {
         leader.publish("t", "before");
-        Tail tail = front.subscribe(Requests.reader("t"));
+        SubscribeClient tail = front.subscribe(Requests.reader("t"));
         tail.awaitTexts(1);
         front.publish("t", "after");
         assertThat(tail.awaitTexts(2)).containsExactly("before", "after");
@@ -180,7 +180,7 @@ class ForwardingTest {
     @Test
     void subscriptionEndsAtTheLeaderWithItsClientsConnection() {
         ManagedChannel channel = front.newChannel();
-        Tail.reading(MessageQueueServiceGrpc.newStub(channel), Requests.reader("t"));
+        SubscribeClient.reading(MessageQueueServiceGrpc.newStub(channel), Requests.reader("t"));
         awaitSubscriptions(1);
 
         channel.shutdownNow();
@@ -208,7 +208,7 @@ class ForwardingTest {
         for (int i = 0; i < 5; i++) {
             leader.publish("t", "m" + i);
         }
-        Consumption consumption = Consumption.join(front.calls(), "g", "c", "t");
+        ConsumeClient consumption = ConsumeClient.join(front.calls(), "g", "c", "t");
         var assigned = consumption.nextAssigned();
 
         consumption.credit(3, 1 << 20);
@@ -225,11 +225,11 @@ class ForwardingTest {
     @Test
     void clientThatReadsNothingIsReadForNoFurtherThanItsWindowAndHoldsUpNobody() throws Exception {
         leader.fill("t", 100, 512 << 10);
-        List<Tail> deaf = new ArrayList<>();
-        List<Consumption> deafConsumers = new ArrayList<>();
+        List<SubscribeClient> deaf = new ArrayList<>();
+        List<ConsumeClient> deafConsumers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            deaf.add(Tail.notReading(MessageQueueServiceGrpc.newStub(front.newChannel()), Requests.reader("t")));
-            Consumption consumer = Consumption.openWithoutReading(MessageQueueServiceGrpc.newStub(front.newChannel()));
+            deaf.add(SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(front.newChannel()), Requests.reader("t")));
+            ConsumeClient consumer = ConsumeClient.openWithoutReading(MessageQueueServiceGrpc.newStub(front.newChannel()));
             consumer.init(fromEarliest());
             consumer.credit(1_000, 1L << 40);
             deafConsumers.add(consumer);
@@ -240,15 +240,15 @@ class ForwardingTest {
         assertThat(front.publish("t", "x").getOffset()).isEqualTo(100);
         assertThat(front.subscribe(Requests.reader("t", Requests.LATEST)).end()).isEmpty();
 
-        deaf.forEach(Tail::cancel);
-        deafConsumers.forEach(Consumption::cancel);
+        deaf.forEach(SubscribeClient::cancel);
+        deafConsumers.forEach(ConsumeClient::cancel);
         awaitSubscriptions(1);
     }
 
     private long delivered() {
         return leader.broker()
                 .status()
-                .figures()
+                .counters()
                 .of(leader.broker().topics().describe("t").topic())
                 .deliveredMessages();
     }
@@ -265,9 +265,9 @@ class ForwardingTest {
 
     @Test
     void publisherIsHeldUpWhileTheLeadersDiskIs() throws Exception {
-        Frames frames = Frames.open(front.calls());
+        PublishStreamClient frames = PublishStreamClient.open(front.calls());
         frames.init("t", 0);
-        leader.disk().holdForces();
+        leader.disk().holdFsyncs();
         // This is far more data than all flow control windows along the path can hold.
         int sent = 200;
         for (int i = 0; i < sent; i++) {
@@ -275,7 +275,7 @@ class ForwardingTest {
         }
         await().during(Duration.ofMillis(500)).until(() -> !frames.call().isReady());
 
-        leader.disk().releaseForces();
+        leader.disk().releaseFsyncs();
 
         for (int i = 0; i < sent; i++) {
             assertThat(frames.nextResult().getWritten().getBaseOffset()).isEqualTo(i);
@@ -285,7 +285,7 @@ class ForwardingTest {
 
     @Test
     void deadlineGoesAlong() {
-        leader.disk().holdForces();
+        leader.disk().holdFsyncs();
 
         assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(front.channel())
                         .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
@@ -294,7 +294,7 @@ class ForwardingTest {
     }
 
     @Test
-    void callThatWasPassedOnIsNotPassedOnAgain() {
+    void forwardedCallIsNotForwardedAgain() {
         Metadata headers = new Metadata();
         headers.put(Forwarding.FORWARDED_BY, "n7");
         assertThatCall(() -> front.queue()
@@ -342,7 +342,7 @@ class ForwardingTest {
         try (proxy) {
             leadership.leads("n1", proxy.address());
             front.publish("t", "connected");
-            leader.disk().holdForces();
+            leader.disk().holdFsyncs();
             var call = front.futures().publish(Requests.message("t", "x").build());
             await().until(leader.disk()::isHanging);
             proxy.close();
@@ -361,7 +361,7 @@ class ForwardingTest {
             proxy.freeze();
             var call =
                     front.futures().peek(PeekRequest.newBuilder().setTopic("t").build());
-            await().until(() -> front.broker().status().figures().forwarded().calls() >= 2);
+            await().until(() -> front.broker().status().counters().forwarded().calls() >= 2);
             proxy.close();
 
             assertThatCall(call::get)
@@ -372,7 +372,7 @@ class ForwardingTest {
     }
 
     @Test
-    void whatEachNodeKnowsOfItselfIsNotPassedOn() {
+    void nodeLocalCallsAreNotForwarded() {
         assertThat(AdminServiceGrpc.newBlockingStub(front.channel())
                         .ping(PingRequest.getDefaultInstance())
                         .getNodeId())
@@ -385,10 +385,10 @@ class ForwardingTest {
 
     @Test
     void streamsEndWhereTheNodeInBetweenStops() throws Exception {
-        Tail tail = front.subscribe(Requests.reader("t"));
-        Frames frames = Frames.open(front.calls());
+        SubscribeClient tail = front.subscribe(Requests.reader("t"));
+        PublishStreamClient frames = PublishStreamClient.open(front.calls());
         frames.init("t", 0);
-        Consumption consumption = Consumption.open(front.calls());
+        ConsumeClient consumption = ConsumeClient.open(front.calls());
         consumption.init(fromEarliest());
         awaitSubscriptions(2);
 
@@ -403,7 +403,7 @@ class ForwardingTest {
     @Test
     void nodeInBetweenThatStopsReleasesNothingThatAWorkerHolds() throws Exception {
         leader.publish("t", "job");
-        Conversation<ConsumeRequest, ConsumeResponse> work = new Conversation<>(true) {};
+        BidiStreamClient<ConsumeRequest, ConsumeResponse> work = new BidiStreamClient<>(true) {};
         front.calls().consume(work);
         work.send(ConsumeRequest.newBuilder()
                 .setInit(fromEarliest().toBuilder()

@@ -58,9 +58,9 @@ class GroupSharingTest {
     @Test
     void membersShareThePartitionsEvenlyAndTogetherGetEveryMessageOnce() {
         server.createTopic("t", 4);
-        Tail a = server.subscribe(Requests.member("t", "g", "a"));
+        SubscribeClient a = server.subscribe(Requests.member("t", "g", "a"));
         awaitOwners("g", Map.of("a", List.of(0, 1, 2, 3)));
-        Tail b = server.subscribe(Requests.member("t", "g", "b"));
+        SubscribeClient b = server.subscribe(Requests.member("t", "g", "b"));
         await().until(() -> owners("g").getOrDefault("a", List.of()).size() == 2
                 && owners("g").getOrDefault("b", List.of()).size() == 2);
 
@@ -84,9 +84,9 @@ class GroupSharingTest {
     @Test
     void memberBeyondTheNumberOfPartitionsWaitsUntilOneIsFree() {
         server.createTopic("t", 1);
-        Tail first = server.subscribe(Requests.member("t", "g", "first"));
+        SubscribeClient first = server.subscribe(Requests.member("t", "g", "first"));
         awaitOwners("g", Map.of("first", List.of(0)));
-        Tail spare = server.subscribe(Requests.member("t", "g", "spare"));
+        SubscribeClient spare = server.subscribe(Requests.member("t", "g", "spare"));
         awaitOwners("g", Map.of("first", List.of(0), "spare", List.of()));
 
         first.cancel();
@@ -101,9 +101,9 @@ class GroupSharingTest {
         server.createTopic("t", 2);
         publishTo(0, "a0", "a1", "a2");
         publishTo(1, "b0", "b1");
-        Tail leaving = server.subscribe(Requests.member("t", "g", "leaving"));
+        SubscribeClient leaving = server.subscribe(Requests.member("t", "g", "leaving"));
         leaving.await(5);
-        Tail staying = server.subscribe(Requests.member("t", "g", "staying"));
+        SubscribeClient staying = server.subscribe(Requests.member("t", "g", "staying"));
         await().until(() -> owners("g").getOrDefault("staying", List.of()).size() == 1);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
         unused = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
@@ -123,9 +123,9 @@ class GroupSharingTest {
     @Test
     void memberWhoseDeadlinePassesLeavesTheGroup() {
         server.createTopic("t", 1);
-        Tail brief = Tail.reading(
+        SubscribeClient brief = SubscribeClient.reading(
                 server.calls().withDeadlineAfter(500, TimeUnit.MILLISECONDS), Requests.member("t", "g", "brief"));
-        Tail next = server.subscribe(Requests.member("t", "g", "next"));
+        SubscribeClient next = server.subscribe(Requests.member("t", "g", "next"));
 
         assertThat(brief.awaitEnd().getStatus().getCode()).isEqualTo(Code.DEADLINE_EXCEEDED);
         awaitOwners("g", Map.of("next", List.of(0)));
@@ -138,10 +138,10 @@ class GroupSharingTest {
         server.createTopic("t", 1);
         publishTo(0, "m0", "m1");
         ManagedChannel connection = server.newChannel();
-        Tail lost = Tail.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
+        SubscribeClient lost = SubscribeClient.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
         lost.await(2);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
-        Tail heir = server.subscribe(Requests.member("t", "g", "heir"));
+        SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
         awaitOwners("g", Map.of("lost", List.of(0), "heir", List.of()));
 
         connection.shutdownNow();
@@ -153,11 +153,11 @@ class GroupSharingTest {
     void secondMemberOfTheSameNameEndsTheFirstAndTakesOver() {
         server.createTopic("t", 1);
         publishTo(0, "m0", "m1");
-        Tail first = server.subscribe(Requests.member("t", "g", "twin"));
+        SubscribeClient first = server.subscribe(Requests.member("t", "g", "twin"));
         first.await(2);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
 
-        Tail second = server.subscribe(Requests.member("t", "g", "twin"));
+        SubscribeClient second = server.subscribe(Requests.member("t", "g", "twin"));
 
         assertThatEnd(first.awaitEnd())
                 .hasCode(Code.ABORTED)
@@ -172,7 +172,7 @@ class GroupSharingTest {
     void sameConsumerIdInAnotherGroupOrTopicFencesNobody() {
         server.createTopic("t", 1);
         server.createTopic("other", 1);
-        List<Tail> tails = List.of(
+        List<SubscribeClient> tails = List.of(
                 server.subscribe(Requests.member("t", "g", "c")),
                 server.subscribe(Requests.member("t", "h", "c")),
                 server.subscribe(Requests.member("other", "g", "c")));
@@ -200,8 +200,8 @@ class GroupSharingTest {
     @Test
     void groupsEachGetEveryMessage() {
         server.createTopic("t", 2);
-        Tail one = server.subscribe(Requests.member("t", "one", "c"));
-        Tail two = server.subscribe(Requests.member("t", "two", "c"));
+        SubscribeClient one = server.subscribe(Requests.member("t", "one", "c"));
+        SubscribeClient two = server.subscribe(Requests.member("t", "two", "c"));
         publishTo(0, "a");
         publishTo(1, "b");
 
@@ -215,13 +215,13 @@ class GroupSharingTest {
         server.createTopic("t", 1);
         publishTo(0, "m0", "m1");
         for (int attempt = 1; attempt <= 3; attempt++) {
-            Tail tail = server.subscribe(Requests.member("t", "g", "c"));
+            SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
             assertThat(tail.await(2)).extracting(Message::getDeliveryAttempt).containsExactly(attempt, attempt);
         }
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
         publishTo(0, "m2");
 
-        Tail last = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient last = server.subscribe(Requests.member("t", "g", "c"));
 
         // The previous member may also have received m2, as its first attempt.
         assertThat(last.await(2).get(0).getDeliveryAttempt()).isEqualTo(4);
@@ -233,9 +233,9 @@ class GroupSharingTest {
     @Test
     void partitionsThatAreAddedAreSharedOut() {
         server.createTopic("t", 1);
-        Tail a = server.subscribe(Requests.member("t", "g", "a"));
+        SubscribeClient a = server.subscribe(Requests.member("t", "g", "a"));
         awaitOwners("g", Map.of("a", List.of(0)));
-        Tail b = server.subscribe(Requests.member("t", "g", "b"));
+        SubscribeClient b = server.subscribe(Requests.member("t", "g", "b"));
         awaitOwners("g", Map.of("a", List.of(0), "b", List.of()));
 
         var unused = server.queue()
@@ -255,7 +255,7 @@ class GroupSharingTest {
         server.createTopic("t", 3);
         Set<String> received = new HashSet<>();
         for (int round = 0; round < 10; round++) {
-            List<Tail> members = List.of(
+            List<SubscribeClient> members = List.of(
                     server.subscribe(Requests.member("t", "g", "a")), server.subscribe(Requests.member("t", "g", "b")));
             for (int partition = 0; partition < 3; partition++) {
                 publishTo(partition, "r%d-p%d".formatted(round, partition));
@@ -265,7 +265,7 @@ class GroupSharingTest {
                 members.forEach(member -> received.addAll(member.texts()));
                 return received.size() == wanted;
             });
-            members.forEach(Tail::cancel);
+            members.forEach(SubscribeClient::cancel);
         }
         assertThat(received).hasSize(30);
     }

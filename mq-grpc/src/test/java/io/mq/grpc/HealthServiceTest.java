@@ -40,8 +40,8 @@ class HealthServiceTest {
         List<ServingStatus> told = new CopyOnWriteArrayList<>();
         HealthGrpc.newStub(server.channel()).watch(of(service), new StreamObserver<>() {
             @Override
-            public void onNext(HealthCheckResponse answer) {
-                told.add(answer.getStatus());
+            public void onNext(HealthCheckResponse response) {
+                told.add(response.getStatus());
             }
 
             @Override
@@ -56,7 +56,7 @@ class HealthServiceTest {
 
     private void failTheJournal() {
         server.createTopic("t", 1);
-        server.disk().failForces();
+        server.disk().failFsyncs();
         assertThatCall(() -> server.publish("t", "the one that finds out"))
                 .hasCode(Code.DEADLINE_EXCEEDED)
                 .hasReason(Reason.OUTCOME_UNKNOWN);
@@ -93,7 +93,7 @@ class HealthServiceTest {
     void publishesAreRefusedAfterTheJournalHasFailedAndReadersGoOn() {
         server.createTopic("t", 1);
         server.publish("t", "stored before");
-        server.disk().failForces();
+        server.disk().failFsyncs();
         assertThatCall(() -> server.publish("t", "x")).hasReason(Reason.OUTCOME_UNKNOWN);
 
         assertThatCall(() -> server.publish("t", "y")).hasCode(Code.UNAVAILABLE).hasReason(Reason.JOURNAL_FAILED);

@@ -46,7 +46,7 @@ class InboundBudgetTest {
     }
 
     @Test
-    void noMoreCallsAreEndedThanTheOthersNeedRoom() throws IOException {
+    void endsOnlyEnoughCallsToFreeTheNeededMemory() throws IOException {
         server.createTopic("t", 1);
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
             int mayArrive = (1 << 20) / PIECE;

@@ -36,19 +36,19 @@ class JoinTest {
                         .build());
     }
 
-    private Consumption join() throws InterruptedException {
-        Consumption member = Consumption.openJoin(server.calls());
+    private ConsumeClient join() throws InterruptedException {
+        ConsumeClient member = ConsumeClient.openJoin(server.calls());
         assertThat(member.init(MEMBER).getShards()).isEqualTo(1);
         return member;
     }
 
-    private Consumption lane(int shard, Position.Builder from) {
-        Consumption lane = Consumption.open(server.calls());
-        lane.send(ConsumeRequest.newBuilder()
+    private ConsumeClient shardStream(int shard, Position.Builder from) {
+        ConsumeClient shardStream = ConsumeClient.open(server.calls());
+        shardStream.send(ConsumeRequest.newBuilder()
                 .setInit(MEMBER.toBuilder().setShard(shard))
                 .build());
-        lane.send(ConsumeRequest.newBuilder().setRead(from).build());
-        return lane;
+        shardStream.send(ConsumeRequest.newBuilder().setRead(from).build());
+        return shardStream;
     }
 
     private static Position.Builder at(long offset) {
@@ -56,13 +56,13 @@ class JoinTest {
     }
 
     @Test
-    void laneSendsFromWhereItIsAskedAndTakesCommitsUntilTheNextMemberComes() throws Exception {
-        Consumption first = join();
+    void shardStreamStartsAtTheRequestedOffsetAndAcceptsCommitsUntilReassignment() throws Exception {
+        ConsumeClient first = join();
         Assigned assigned = first.nextAssigned();
-        Consumption lane = lane(assigned.getShard(), at(1));
-        lane.credit(100, 1 << 20);
-        assertThat(lane.nextPayloads(2)).containsExactly("b", "c");
-        assertThat(lane.commit(assigned, 2).getCommittedOffset()).isEqualTo(2);
+        ConsumeClient shardStream = shardStream(assigned.getShard(), at(1));
+        shardStream.credit(100, 1 << 20);
+        assertThat(shardStream.nextPayloads(2)).containsExactly("b", "c");
+        assertThat(shardStream.commit(assigned, 2).getCommittedOffset()).isEqualTo(2);
         first.send(ConsumeRequest.newBuilder().setProgress(at(3)).build());
         first.complete();
 
@@ -72,12 +72,12 @@ class JoinTest {
         assertThat(next.getSentBeforeList())
                 .extracting(OffsetRange::getEndOffset)
                 .containsExactly(3L);
-        assertThat(lane.commit(assigned, 3).getFailed().getReason()).isEqualTo("COMMIT_FENCED");
+        assertThat(shardStream.commit(assigned, 3).getFailed().getReason()).isEqualTo("COMMIT_FENCED");
     }
 
     @Test
     void memberThatDoesNotReleaseIsNotWaitedForForEver() throws Exception {
-        Consumption member = join();
+        ConsumeClient member = join();
         long generation = member.nextAssigned().getGeneration();
 
         var unused = server.queue()
@@ -92,24 +92,24 @@ class JoinTest {
     }
 
     @Test
-    void laneThatTakesNothingIsEnded() throws Exception {
-        assertThatEnd(lane(0, at(0)).awaitFailure()).hasReason(Reason.SUBSCRIBER_STALLED);
+    void stalledShardStreamIsEnded() throws Exception {
+        assertThatEnd(shardStream(0, at(0)).awaitFailure()).hasReason(Reason.SUBSCRIBER_STALLED);
     }
 
     @Test
     void whatCannotBeReadIsNamed() throws Exception {
-        assertThatEnd(lane(1, at(0)).awaitFailure()).names("shard");
-        assertThatEnd(lane(-1, at(0)).awaitFailure()).names("shard");
-        assertThatEnd(lane(0, at(-1)).awaitFailure()).names("read.offset");
-        assertThatEnd(lane(0, at(0).setTopic("other")).awaitFailure()).names("topic");
-        assertThatEnd(lane(0, at(0).setPartition(-1)).awaitFailure()).hasReason(Reason.PARTITION_NOT_FOUND);
+        assertThatEnd(shardStream(1, at(0)).awaitFailure()).names("shard");
+        assertThatEnd(shardStream(-1, at(0)).awaitFailure()).names("shard");
+        assertThatEnd(shardStream(0, at(-1)).awaitFailure()).names("read.offset");
+        assertThatEnd(shardStream(0, at(0).setTopic("other")).awaitFailure()).names("topic");
+        assertThatEnd(shardStream(0, at(0).setPartition(-1)).awaitFailure()).hasReason(Reason.PARTITION_NOT_FOUND);
     }
 
     @Test
     void requestsOfTheOtherCallAreRefused() throws Exception {
-        Consumption member = join();
+        ConsumeClient member = join();
         member.credit(1, 1);
-        Consumption whole = Consumption.join(server.calls(), "h", "c", "t");
+        ConsumeClient whole = ConsumeClient.join(server.calls(), "h", "c", "t");
         whole.send(ConsumeRequest.newBuilder().setRead(at(0)).build());
 
         assertThatEnd(member.awaitFailure()).hasText("valid only in Consume");

@@ -41,7 +41,7 @@ class LargeMessagesTest {
     }
 
     private void subscribeAndFail(MessageQueueServiceStub client, String group) {
-        Tail tail = Tail.reading(client, Requests.member("t", group, "c"));
+        SubscribeClient tail = SubscribeClient.reading(client, Requests.member("t", group, "c"));
         assertThat(tail.awaitEnd().getStatus().getCode()).isEqualTo(Code.RESOURCE_EXHAUSTED);
         await().until(() -> server.broker().status().subscriptions() == 0);
     }
@@ -82,7 +82,7 @@ class LargeMessagesTest {
         MessageQueueServiceStub client = client(4 << 20);
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             for (int i = 0; i < 3; i++) {
-                assertThat(Tail.reading(client, Requests.reader("t"))
+                assertThat(SubscribeClient.reading(client, Requests.reader("t"))
                                 .awaitEnd()
                                 .getStatus()
                                 .getCode())
@@ -96,7 +96,7 @@ class LargeMessagesTest {
     @Test
     void consumerOfBatchesIsNoticedToo() throws Exception {
         for (int i = 0; i < 3; i++) {
-            Consumption consumption = Consumption.open(client(4 << 20));
+            ConsumeClient consumption = ConsumeClient.open(client(4 << 20));
             consumption.init(ConsumeInit.newBuilder()
                     .addTopics("t")
                     .setConsumerGroup("g")
@@ -112,7 +112,7 @@ class LargeMessagesTest {
     void clientThatTakesTheMessageIsLeftAlone() {
         MessageQueueServiceStub client = client(16 << 20);
         for (int i = 0; i < 4; i++) {
-            Tail tail = Tail.reading(client, Requests.member("t", "g", "c"));
+            SubscribeClient tail = SubscribeClient.reading(client, Requests.member("t", "g", "c"));
             tail.await(i == 0 ? 2 : 1);
             server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
             tail.cancel();

@@ -83,8 +83,8 @@ class LeaderChangeTest {
     @Test
     void callThatWaitedIsServedHereWhereThisNodeComesToLead() throws Exception {
         var call = beginPublish();
-        Tail tail = node.subscribe(Requests.member("t", "g", "c"));
-        Frames frames = Frames.open(node.calls());
+        SubscribeClient tail = node.subscribe(Requests.member("t", "g", "c"));
+        PublishStreamClient frames = PublishStreamClient.open(node.calls());
         awaitTaken();
 
         leadership.thisNodeLeads();
@@ -111,7 +111,7 @@ class LeaderChangeTest {
 
     @Test
     void callsFailWhereThereIsNoLeaderForLong() {
-        Tail tail = node.subscribe(Requests.reader("t"));
+        SubscribeClient tail = node.subscribe(Requests.reader("t"));
         assertThatCall(() -> node.publish("t", "x"))
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
@@ -142,11 +142,11 @@ class LeaderChangeTest {
     @Test
     void streamsToANodeThatLeadsNoMoreEnd() throws Exception {
         otherLeads();
-        Tail tail = node.subscribe(Requests.reader("t"));
-        Frames frames = Frames.open(node.calls());
+        SubscribeClient tail = node.subscribe(Requests.reader("t"));
+        PublishStreamClient frames = PublishStreamClient.open(node.calls());
         frames.init("t", 0);
         frames.send(0, ProducedBatches.of("a"));
-        Consumption consumption = Consumption.join(node.calls(), "g", "c", "t");
+        ConsumeClient consumption = ConsumeClient.join(node.calls(), "g", "c", "t");
         awaitSubscriptions(other, 2);
 
         leadership.nobodyLeads();
@@ -167,7 +167,7 @@ class LeaderChangeTest {
         try (proxy) {
             leadership.leads("n1", proxy.address());
             node.publish("t", "connected");
-            Frames frames = Frames.open(node.calls());
+            PublishStreamClient frames = PublishStreamClient.open(node.calls());
             frames.init("t", 0);
             proxy.freeze();
             var call = node.futures().publish(Requests.message("t", "x").build());
@@ -184,11 +184,11 @@ class LeaderChangeTest {
     @Test
     void ownStreamsEndWhereThisNodeLeadsNoMoreAndItsGroupsAreEmpty() throws Exception {
         leadership.thisNodeLeads();
-        Tail tail = node.subscribe(Requests.member("t", "g", "a"));
-        Consumption consumption = Consumption.join(node.calls(), "h", "b", "t");
-        Frames frames = Frames.open(node.calls());
+        SubscribeClient tail = node.subscribe(Requests.member("t", "g", "a"));
+        ConsumeClient consumption = ConsumeClient.join(node.calls(), "h", "b", "t");
+        PublishStreamClient frames = PublishStreamClient.open(node.calls());
         frames.init("t", 0);
-        Consumption silent = Consumption.open(node.calls());
+        ConsumeClient silent = ConsumeClient.open(node.calls());
         awaitSubscriptions(node, 2);
 
         otherLeads();
@@ -204,7 +204,7 @@ class LeaderChangeTest {
 
         leadership.thisNodeLeads();
 
-        Tail again = node.subscribe(Requests.member("t", "g", "a"));
+        SubscribeClient again = node.subscribe(Requests.member("t", "g", "a"));
         node.publish("t", "m");
         assertThat(again.awaitTexts(1)).containsExactly("m");
         silent.cancel();
@@ -213,7 +213,7 @@ class LeaderChangeTest {
     @Test
     void consumerThatHasNotSaidWhatItWantsIsRefusedWhereThisNodeLeadsNoMore() throws Exception {
         leadership.thisNodeLeads();
-        Consumption silent = Consumption.open(node.calls());
+        ConsumeClient silent = ConsumeClient.open(node.calls());
         awaitTaken();
         otherLeads();
 

@@ -229,7 +229,7 @@ class LimitsTest {
     @Test
     void groupsWithMembersAreLimited() {
         server.createTopic("t", 1);
-        Tail first = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient first = server.subscribe(Requests.member("t", "g", "c"));
         server.subscribe(Requests.member("t", "h", "c"));
         awaitSubscriptions(2);
 
@@ -241,7 +241,7 @@ class LimitsTest {
 
         first.cancel();
         awaitSubscriptions(1);
-        Tail instead = server.subscribe(Requests.member("t", "i", "c"));
+        SubscribeClient instead = server.subscribe(Requests.member("t", "i", "c"));
         awaitSubscriptions(2);
         assertThat(instead.end()).isEmpty();
     }
@@ -250,7 +250,7 @@ class LimitsTest {
     void membersOfAGroupAreLimited() {
         server.createTopic("t", 1);
         server.subscribe(Requests.member("t", "g", "a"));
-        Tail second = server.subscribe(Requests.member("t", "g", "b"));
+        SubscribeClient second = server.subscribe(Requests.member("t", "g", "b"));
         awaitSubscriptions(2);
 
         assertThatEnd(server.subscribe(Requests.member("t", "g", "c")).awaitEnd())
@@ -264,11 +264,11 @@ class LimitsTest {
     @Test
     void memberThatTakesAnothersPlaceFitsIntoAFullGroup() {
         server.createTopic("t", 1);
-        Tail first = server.subscribe(Requests.member("t", "g", "a"));
+        SubscribeClient first = server.subscribe(Requests.member("t", "g", "a"));
         server.subscribe(Requests.member("t", "g", "b"));
         awaitSubscriptions(2);
 
-        Tail again = server.subscribe(Requests.member("t", "g", "a"));
+        SubscribeClient again = server.subscribe(Requests.member("t", "g", "a"));
 
         assertThatEnd(first.awaitEnd()).hasReason(Reason.MEMBER_FENCED);
         awaitSubscriptions(2);
@@ -279,7 +279,7 @@ class LimitsTest {
     void subscriptionsAreLimited() {
         server.createTopic("t", 1);
         SubscribeRequest request = Requests.reader("t");
-        List<Tail> five = new ArrayList<>();
+        List<SubscribeClient> five = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             five.add(server.subscribe(request));
         }
@@ -301,7 +301,7 @@ class LimitsTest {
     @Test
     void bytesThatWaitForTheDiskAreLimited() throws Exception {
         server.createTopic("t", 1);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         PublishRequest request = Requests.message("t", new byte[200 << 10]).build();
         MemoryAccount requests = server.broker().memory().account(Share.GRPC_REQUESTS);
         List<Future<PublishResponse>> calls = new ArrayList<>();
@@ -324,7 +324,7 @@ class LimitsTest {
                         .hasReason(Reason.BROKER_BUSY)
                         .saysWhenToRetry());
 
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
 
         assertThat(waiting)
                 .allSatisfy(call -> assertThat(get(call).getMessageId()).isNotEmpty());

@@ -49,7 +49,7 @@ class ListingTest {
     }
 
     @Test
-    void topicsAreListedInTheOrderOfTheirNamesWithTheirFigures() {
+    void topicsAreListedByNameWithTheirStatistics() {
         server.createTopic("b", 2);
         server.createTopic("a", 1);
         server.publish("b", "x");

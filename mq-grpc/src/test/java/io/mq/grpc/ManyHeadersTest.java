@@ -38,7 +38,7 @@ class ManyHeadersTest {
         var unused = server.queue()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic("t")
-                        .setBatch(ProducedBatches.sealed(1, 0, region, region.size()))
+                        .setBatch(ProducedBatches.withChecksum(1, 0, region, region.size()))
                         .build());
 
         List<Message> read = List.of(

@@ -157,7 +157,7 @@ class MemoryBudgetTest {
         PublishRequest request = Requests.message("t", new byte[1_000_000]).build();
         int bytes = request.getSerializedSize();
         List<Future<PublishResponse>> calls = new ArrayList<>();
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         while ((calls.size() + 1L) * bytes <= journal.limit() / 2) {
             calls.add(server.futures().publish(request));
             await().until(() -> journal.used() > calls.size() * 1_000_000L);
@@ -171,7 +171,7 @@ class MemoryBudgetTest {
         cancelled.cancel(true);
         await().until(() -> requests.used() == bytes);
         journal.release(journal.limit() / 2);
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
 
         for (Future<PublishResponse> call : calls) {
             assertThat(call.get().getMessageId()).isNotEmpty();

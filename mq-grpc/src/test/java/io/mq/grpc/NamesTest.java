@@ -41,7 +41,7 @@ class NamesTest {
         assertThatCode(() -> {
                     server.createTopic(name, 1);
                     var unused = server.queue().commitOffset(Requests.commit(name, name, 0, 0));
-                    Tail tail = server.subscribe(Requests.member(name, name, name));
+                    SubscribeClient tail = server.subscribe(Requests.member(name, name, name));
                     server.publish(name, "x");
                     tail.await(1);
                 })

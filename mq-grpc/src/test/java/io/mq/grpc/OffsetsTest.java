@@ -57,7 +57,7 @@ class OffsetsTest {
     @Test
     void committedEndMeansThatOnlyNewMessagesAreRead() {
         commit(3);
-        Tail tail = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         server.publish("t", "m3");
 
         assertThat(tail.awaitTexts(1)).containsExactly("m3");

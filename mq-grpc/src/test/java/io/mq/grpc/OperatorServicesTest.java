@@ -38,16 +38,16 @@ class OperatorServicesTest {
         Instant before = Instant.now();
         ByteString payload = ByteString.copyFrom(new byte[] {0, -1, 7});
 
-        PingResponse answer = AdminServiceGrpc.newBlockingStub(server.channel())
+        PingResponse response = AdminServiceGrpc.newBlockingStub(server.channel())
                 .ping(PingRequest.newBuilder().setPayload(payload).build());
 
-        assertThat(answer.getPayload()).isEqualTo(payload);
-        assertThat(answer.getNodeId()).isEqualTo(server.broker().status().nodeId());
-        assertThat(answer.getVersion())
+        assertThat(response.getPayload()).isEqualTo(payload);
+        assertThat(response.getNodeId()).isEqualTo(server.broker().status().nodeId());
+        assertThat(response.getVersion())
                 .isEqualTo(server.broker().status().version())
                 .isNotEmpty();
         assertThat(Instant.ofEpochSecond(
-                        answer.getTime().getSeconds(), answer.getTime().getNanos()))
+                        response.getTime().getSeconds(), response.getTime().getNanos()))
                 .isBetween(before, Instant.now());
     }
 

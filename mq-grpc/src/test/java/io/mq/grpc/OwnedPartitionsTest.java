@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class OwnedPartitionsTest {
 
-    private static final OwnedPartitions.Key KEY = new OwnedPartitions.Key("t", 3);
+    private static final OwnedPartitions.OwnedKey KEY = new OwnedPartitions.OwnedKey("t", 3);
     private static final long GENERATION = 7;
 
     private final OwnedPartitions owned = new OwnedPartitions();
@@ -56,7 +56,7 @@ class OwnedPartitionsTest {
 
     @Test
     void deadlinesAreCancelledWhenTheConsumerIsGone() {
-        owned.assigned(new OwnedPartitions.Key("t", 4), GENERATION, 0);
+        owned.assigned(new OwnedPartitions.OwnedKey("t", 4), GENERATION, 0);
         owned.revoked(KEY, released::incrementAndGet, deadline);
         owned.end();
         assertThat(deadline).isCancelled();

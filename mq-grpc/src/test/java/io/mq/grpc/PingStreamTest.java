@@ -48,9 +48,9 @@ class PingStreamTest {
         await().until(() -> echo.end != null);
         assertThat(echo.end.getStatus().getCode()).isEqualTo(Code.OK);
         assertThat(echo.numbers()).isEqualTo(numbersTo(100));
-        assertThat(echo.answers.get(0).getNodeId())
+        assertThat(echo.responses.get(0).getNodeId())
                 .isEqualTo(server.broker().status().nodeId());
-        assertThat(echo.answers.get(0).getPayload().size()).isEqualTo(PAYLOAD_BYTES);
+        assertThat(echo.responses.get(0).getPayload().size()).isEqualTo(PAYLOAD_BYTES);
     }
 
     @Test
@@ -69,7 +69,7 @@ class PingStreamTest {
                 .as("another caller's answer")
                 .isNotEmpty();
         echo.call.request(MORE_THAN_FIT);
-        await().until(() -> echo.answers.size() == MORE_THAN_FIT);
+        await().until(() -> echo.responses.size() == MORE_THAN_FIT);
         assertThat(echo.numbers()).isEqualTo(numbersTo(MORE_THAN_FIT));
     }
 
@@ -78,12 +78,12 @@ class PingStreamTest {
         Echo gone = Echo.open(server.channel(), true);
         Echo other = Echo.open(server.channel(), true);
         gone.send(0);
-        await().until(() -> gone.answers.size() == 1);
+        await().until(() -> gone.responses.size() == 1);
 
         gone.call.cancel("the test is over with it", null);
         other.send(1);
 
-        await().until(() -> other.answers.size() == 1);
+        await().until(() -> other.responses.size() == 1);
         assertThat(other.end).isNull();
     }
 
@@ -91,7 +91,7 @@ class PingStreamTest {
     void stopOfTheServerEndsAnOpenStreamAtOnce() {
         Echo echo = Echo.open(server.channel(), true);
         echo.send(0);
-        await().until(() -> echo.answers.size() == 1);
+        await().until(() -> echo.responses.size() == 1);
 
         server.server().close();
 
@@ -110,7 +110,7 @@ class PingStreamTest {
     private static final class Echo implements ClientResponseObserver<PingRequest, PingResponse> {
 
         private final boolean isReading;
-        private final List<PingResponse> answers = new CopyOnWriteArrayList<>();
+        private final List<PingResponse> responses = new CopyOnWriteArrayList<>();
         private ClientCallStreamObserver<PingRequest> call;
         private volatile StatusRuntimeException end;
 
@@ -140,14 +140,14 @@ class PingStreamTest {
         }
 
         List<Integer> numbers() {
-            return answers.stream()
-                    .map(answer -> answer.getPayload().asReadOnlyByteBuffer().getInt(0))
+            return responses.stream()
+                    .map(response -> response.getPayload().asReadOnlyByteBuffer().getInt(0))
                     .toList();
         }
 
         @Override
-        public void onNext(PingResponse answer) {
-            answers.add(answer);
+        public void onNext(PingResponse response) {
+            responses.add(response);
         }
 
         @Override

@@ -26,14 +26,14 @@ final class ProducedBatches {
         Stream.of(payloads)
                 .forEach(payload ->
                         records.addRecords(Record.newBuilder().setPayload(ByteString.copyFromUtf8(payload))));
-        return sealed(
+        return withChecksum(
                 payloads.length,
                 0,
                 records.build().toByteString(),
                 records.build().getSerializedSize());
     }
 
-    static RecordBatch.Builder sealed(int count, int attributes, ByteString region, int uncompressedSize) {
+    static RecordBatch.Builder withChecksum(int count, int attributes, ByteString region, int uncompressedSize) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(12)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -54,17 +54,17 @@ final class ProducedBatches {
     /** Returns a batch that is compressed with ZSTD. */
     static RecordBatch compressed(String... payloads) {
         ByteString plain = of(payloads).getRecords();
-        return sealed(payloads.length, 2, ByteString.copyFrom(Zstd.compress(plain.toByteArray())), plain.size())
+        return withChecksum(payloads.length, 2, ByteString.copyFrom(Zstd.compress(plain.toByteArray())), plain.size())
                 .build();
     }
 
     /** Returns a batch that falsely declares ZSTD compression. Only decompressing it reveals the error. */
     static RecordBatch notCompressed() {
-        return sealed(3, 2, ByteString.copyFromUtf8("this is not ZSTD"), 100).build();
+        return withChecksum(3, 2, ByteString.copyFromUtf8("this is not ZSTD"), 100).build();
     }
 
     /** Returns a batch from an idempotent producer. */
-    static RecordBatch numbered(long producerId, int epoch, int sequence, String... payloads) {
+    static RecordBatch idempotent(long producerId, int epoch, int sequence, String... payloads) {
         return builder(payloads)
                 .setProducerId(producerId)
                 .setProducerEpoch(epoch)

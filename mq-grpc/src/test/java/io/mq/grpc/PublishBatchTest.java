@@ -61,14 +61,14 @@ class PublishBatchTest {
                 .addRecords(Record.newBuilder().setPayload(ByteString.copyFromUtf8("b".repeat(1000))))
                 .build();
         byte[] plain = records.toByteArray();
-        publish(ProducedBatches.sealed(
+        publish(ProducedBatches.withChecksum(
                         2,
                         1,
                         ByteString.copyFrom(
                                 LZ4Factory.safeInstance().fastCompressor().compress(plain)),
                         plain.length)
                 .build());
-        publish(ProducedBatches.sealed(2, 2, ByteString.copyFrom(Zstd.compress(plain)), plain.length)
+        publish(ProducedBatches.withChecksum(2, 2, ByteString.copyFrom(Zstd.compress(plain)), plain.length)
                 .build());
         assertThat(server.subscribe(Requests.reader("t")).awaitTexts(4))
                 .containsExactly("a", "b".repeat(1000), "a", "b".repeat(1000));
@@ -116,25 +116,25 @@ class PublishBatchTest {
     void batchWithoutAPartitionTakesEachInTurn() {
         Map<Integer, Integer> counts = new HashMap<>();
         for (int i = 0; i < 10; i++) {
-            PublishBatchResponse answer = server.queue()
+            PublishBatchResponse response = server.queue()
                     .publishBatch(PublishBatchRequest.newBuilder()
                             .setTopic("t")
                             .setBatch(ProducedBatches.of("a"))
                             .build());
-            counts.merge(answer.getPartition(), 1, Integer::sum);
+            counts.merge(response.getPartition(), 1, Integer::sum);
         }
         assertThat(counts).containsEntry(0, 5).containsEntry(1, 5);
     }
 
     @Test
     void producersRetryIsADuplicateAcrossCallsAndStreams() throws Exception {
-        Frames frames = Frames.open(server.calls());
+        PublishStreamClient frames = PublishStreamClient.open(server.calls());
         int epoch = frames.init("t", 7).getProducerEpoch();
-        frames.publish(1, ProducedBatches.numbered(7, epoch, 0, "a"));
-        PublishBatchResponse again = publish(ProducedBatches.numbered(7, epoch, 0, "a"));
+        frames.publish(1, ProducedBatches.idempotent(7, epoch, 0, "a"));
+        PublishBatchResponse again = publish(ProducedBatches.idempotent(7, epoch, 0, "a"));
         assertThat(again.getDuplicate()).isTrue();
         assertThat(again.getBaseOffset()).isZero();
-        assertThat(publish(ProducedBatches.numbered(7, epoch, 1, "b")).getDuplicate())
+        assertThat(publish(ProducedBatches.idempotent(7, epoch, 1, "b")).getDuplicate())
                 .isFalse();
     }
 
@@ -155,13 +155,13 @@ class PublishBatchTest {
                                 .setBatch(ProducedBatches.of("a"))
                                 .build()))
                 .hasCode(Code.NOT_FOUND);
-        assertThatCall(() -> publish(ProducedBatches.numbered(99, 1, 0, "a")))
+        assertThatCall(() -> publish(ProducedBatches.idempotent(99, 1, 0, "a")))
                 .hasCode(Code.NOT_FOUND)
                 .hasReason(Reason.PRODUCER_NOT_FOUND);
         assertThatCall(() -> server.queue()
                         .publishBatch(PublishBatchRequest.newBuilder()
                                 .setTopic("t")
-                                .setBatch(ProducedBatches.numbered(99, 1, 0, "a"))
+                                .setBatch(ProducedBatches.idempotent(99, 1, 0, "a"))
                                 .build()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .names("partition");

@@ -36,7 +36,7 @@ class PublishStreamTest {
     private static final int RESULT_BYTES_MIN = 22;
 
     private static final int RESULTS_UNREAD_MAX =
-            (SMALL_WINDOW_BYTES + PublishStream.READY_BYTES) / RESULT_BYTES_MIN + FrameShares.MAX;
+            (SMALL_WINDOW_BYTES + PublishStream.READY_BYTES) / RESULT_BYTES_MIN + InFlightFrameLimit.MAX;
 
     @RegisterExtension
     final ServerFixture server = ServerFixture.with();
@@ -46,8 +46,8 @@ class PublishStreamTest {
         server.createTopic("t", 2);
     }
 
-    private Frames open() {
-        return Frames.open(server.calls());
+    private PublishStreamClient open() {
+        return PublishStreamClient.open(server.calls());
     }
 
     private List<String> stored(int partition, int count) {
@@ -58,7 +58,7 @@ class PublishStreamTest {
 
     @Test
     void framesAreStoredInOrderAndAnsweredWithTheirOffsets() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         PublishStreamReady ready = frames.init("t", 0);
         assertThat(ready.getPartitions()).isEqualTo(2);
         assertThat(ready.getProducerEpoch()).isZero();
@@ -87,7 +87,7 @@ class PublishStreamTest {
 
     @Test
     void endOfTheClientsSideComesAfterAllResults() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
         for (int i = 0; i < 100; i++) {
             frames.send(0, ProducedBatches.of("m" + i));
@@ -102,7 +102,7 @@ class PublishStreamTest {
     @Test
     void resultsThatAreThereTogetherComeInOneResponseWhereThatIsAskedFor() throws Exception {
         int count = 2_000;
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init(PublishStreamInit.newBuilder().setTopic("t").setGatherResults(true));
         for (int i = 0; i < count; i++) {
             frames.send(0, ProducedBatches.of("m" + i));
@@ -125,36 +125,36 @@ class PublishStreamTest {
 
     @Test
     void batchSentAgainIsADuplicateWithItsFirstOffset() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
-        frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 0, "a", "b"));
-        frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 2, "c"));
+        frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a", "b"));
+        frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 2, "c"));
 
-        FrameResult again = frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 0, "a", "b"));
+        FrameResult again = frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a", "b"));
 
         assertThat(again.hasDuplicate()).isTrue();
         assertThat(again.getDuplicate().getBaseOffset()).isZero();
-        frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 3, "d"));
+        frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 3, "d"));
         assertThat(stored(0, 4)).containsExactly("a", "b", "c", "d");
     }
 
     @Test
     void producerGoesOnAfterARestartOfTheServer() throws Exception {
-        Frames before = open();
+        PublishStreamClient before = open();
         int epoch = before.init("t", PRODUCER).getProducerEpoch();
-        before.publish(1, ProducedBatches.numbered(PRODUCER, epoch, 0, "a", "b"));
+        before.publish(1, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a", "b"));
         server.stop();
         server.start();
 
-        Frames frames = open();
+        PublishStreamClient frames = open();
         PublishStreamReady ready = frames.init("t", PRODUCER);
         assertThat(ready.getProducerEpoch()).isEqualTo(epoch + 1);
         assertThat(ready.getNextSequencesList()).hasSize(1);
         assertThat(ready.getNextSequences(0).getPartition()).isEqualTo(1);
         assertThat(ready.getNextSequences(0).getNextSequence()).isEqualTo(2);
-        FrameResult again = frames.publish(1, ProducedBatches.numbered(PRODUCER, epoch + 1, 0, "a", "b"));
+        FrameResult again = frames.publish(1, ProducedBatches.idempotent(PRODUCER, epoch + 1, 0, "a", "b"));
         assertThat(again.getDuplicate().getBaseOffset()).isZero();
-        assertThat(frames.publish(1, ProducedBatches.numbered(PRODUCER, epoch + 1, 2, "c"))
+        assertThat(frames.publish(1, ProducedBatches.idempotent(PRODUCER, epoch + 1, 2, "c"))
                         .getWritten()
                         .getBaseOffset())
                 .isEqualTo(2);
@@ -162,11 +162,11 @@ class PublishStreamTest {
 
     @Test
     void newerStreamOfAProducerFencesTheOlder() throws Exception {
-        Frames older = open();
+        PublishStreamClient older = open();
         int epoch = older.init("t", PRODUCER).getProducerEpoch();
         open().init("t", PRODUCER);
 
-        FrameResult result = older.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 0, "a"));
+        FrameResult result = older.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a"));
 
         assertThat(result.getFailed().getReason()).isEqualTo(Reason.PRODUCER_FENCED.name());
         assertThat(result.getFailed().getCode()).isEqualTo(Code.ABORTED.value());
@@ -175,22 +175,22 @@ class PublishStreamTest {
 
     @Test
     void gapFailsItsFrameAloneAndMayBeSentAgain() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
-        FrameResult gap = frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 1, "b"));
+        FrameResult gap = frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 1, "b"));
         assertThat(gap.getFailed().getReason()).isEqualTo(Reason.SEQUENCE_GAP.name());
         assertThat(gap.getFailed().getRetryable()).isTrue();
-        assertThat(frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 0, "a"))
+        assertThat(frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a"))
                         .hasWritten())
                 .isTrue();
-        assertThat(frames.publish(0, ProducedBatches.numbered(PRODUCER, epoch, 1, "b"))
+        assertThat(frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 1, "b"))
                         .hasWritten())
                 .isTrue();
     }
 
     @Test
     void badFrameFailsAloneAndStoresNothing() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
         RecordBatch good = ProducedBatches.of("a");
         for (RecordBatch bad : List.of(
@@ -201,9 +201,9 @@ class PublishStreamTest {
                 good.toBuilder().setAttributes(7).build(),
                 good.toBuilder().setRecords(ByteString.EMPTY).build(),
                 RecordBatch.getDefaultInstance(),
-                ProducedBatches.sealed(1, 2, ByteString.copyFromUtf8("a bomb"), Integer.MAX_VALUE)
+                ProducedBatches.withChecksum(1, 2, ByteString.copyFromUtf8("a bomb"), Integer.MAX_VALUE)
                         .build(),
-                ProducedBatches.sealed(1, 0, ByteString.copyFromUtf8("no records"), 10)
+                ProducedBatches.withChecksum(1, 0, ByteString.copyFromUtf8("no records"), 10)
                         .build())) {
             FrameResult result = frames.publish(0, bad);
             assertThat(result.getFailed().getReason()).as("%s", bad).isEqualTo(Reason.INVALID_BATCH.name());
@@ -218,7 +218,7 @@ class PublishStreamTest {
 
     @Test
     void damagedCompressedFrameFailsAloneWhereTheTopicAsksForValidation() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
         RecordBatch damaged = numbered(ProducedBatches.notCompressed(), epoch, 0);
         RecordBatch good = numbered(ProducedBatches.compressed("a", "b"), epoch, 0);
@@ -248,7 +248,7 @@ class PublishStreamTest {
                 .build();
     }
 
-    private static FrameResult replicated(Frames frames, RecordBatch batch) throws InterruptedException {
+    private static FrameResult replicated(PublishStreamClient frames, RecordBatch batch) throws InterruptedException {
         frames.send(PublishStreamRequest.newBuilder()
                 .setFrame(PublishFrame.newBuilder().setBatch(batch).setDurability(Durability.REPLICATED))
                 .build());
@@ -257,14 +257,14 @@ class PublishStreamTest {
 
     @Test
     void producersBatchOnAStreamWithoutOneIsRefused() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
-        FrameResult result = frames.publish(0, ProducedBatches.numbered(PRODUCER, 1, 0, "a"));
+        FrameResult result = frames.publish(0, ProducedBatches.idempotent(PRODUCER, 1, 0, "a"));
         assertThat(result.getFailed().getReason()).isEqualTo(Reason.INVALID_FIELD.name());
     }
 
-    private Frames following(long producerId, int epoch) {
-        Frames frames = open();
+    private PublishStreamClient following(long producerId, int epoch) {
+        PublishStreamClient frames = open();
         frames.send(PublishStreamRequest.newBuilder()
                 .setInit(PublishStreamInit.newBuilder()
                         .setTopic("t")
@@ -282,7 +282,7 @@ class PublishStreamTest {
                 .hasReason(Reason.PRODUCER_FENCED)
                 .hasMetadata("epoch", "1");
         assertThat(following(PRODUCER, 1).next().getReady().getProducerEpoch()).isEqualTo(2);
-        for (Frames nonsense : List.of(following(PRODUCER, -1), following(0, 1))) {
+        for (PublishStreamClient nonsense : List.of(following(PRODUCER, -1), following(0, 1))) {
             assertThatEnd(nonsense.awaitFailure())
                     .hasCode(Code.INVALID_ARGUMENT)
                     .hasReason(Reason.INVALID_FIELD)
@@ -292,20 +292,20 @@ class PublishStreamTest {
 
     @Test
     void streamMustBeginWithInitAndHaveOneOnly() throws Exception {
-        Frames without = open();
+        PublishStreamClient without = open();
         without.send(0, ProducedBatches.of("a"));
         assertThatEnd(without.awaitFailure()).hasCode(Code.INVALID_ARGUMENT).hasReason(Reason.INVALID_FIELD);
 
-        Frames unknown = open();
+        PublishStreamClient unknown = open();
         unknown.send(init("nope"));
         assertThatEnd(unknown.awaitFailure()).hasCode(Code.NOT_FOUND).hasReason(Reason.TOPIC_NOT_FOUND);
 
-        Frames twice = open();
+        PublishStreamClient twice = open();
         twice.init("t", 0);
         twice.send(init("t"));
         assertThatEnd(twice.awaitFailure()).hasCode(Code.INVALID_ARGUMENT);
 
-        Frames empty = open();
+        PublishStreamClient empty = open();
         empty.send(PublishStreamRequest.getDefaultInstance());
         assertThatEnd(empty.awaitFailure()).hasCode(Code.INVALID_ARGUMENT).hasReason(Reason.INVALID_BATCH);
     }
@@ -318,7 +318,7 @@ class PublishStreamTest {
 
     @Test
     void topicDeletedUnderAStreamFailsItsFrames() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
         var unused = server.queue()
                 .deleteTopic(
@@ -329,11 +329,11 @@ class PublishStreamTest {
 
     @Test
     void windowKeepsTheServerFromReadingWhatItCannotStore() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         String payload = "x".repeat(500_000);
         List<RecordBatch> sent = new ArrayList<>();
         frames.init("t", 0);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         for (int i = 0; i < 60; i++) {
             RecordBatch batch = ProducedBatches.of(payload);
             sent.add(batch);
@@ -342,7 +342,7 @@ class PublishStreamTest {
         // The client has sent 30 MB, and buffers the part that the server does not read.
         await().until(() -> !frames.call().isReady());
         assertThat(frames.hasResults()).isFalse();
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
         for (int i = 0; i < sent.size(); i++) {
             assertThat(frames.nextResult().getWritten().getBaseOffset()).isEqualTo(i);
         }
@@ -351,16 +351,16 @@ class PublishStreamTest {
     @Test
     @Tag("slow")
     void windowHoldsNoMoreThanSomeFramesHoweverSmall() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         int count = PublishStream.WINDOW_BYTES / 250;
         for (int i = 0; i < count; i++) {
             frames.send(0, ProducedBatches.of("m"));
         }
         // These frames all fit in the byte window, so the client would become ready if only bytes were limited.
         await().during(Duration.ofMillis(500)).until(() -> !frames.call().isReady());
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
         for (int i = 0; i < count; i++) {
             assertThat(frames.nextResult().getWritten().getBaseOffset()).isEqualTo(i);
         }
@@ -369,7 +369,7 @@ class PublishStreamTest {
     @Test
     @Tag("slow")
     void clientThatDoesNotReadResultsIsNotReadFromEither() throws Exception {
-        Frames frames = Frames.openWithoutReading(MessageQueueServiceGrpc.newStub(
+        PublishStreamClient frames = PublishStreamClient.openWithoutReading(MessageQueueServiceGrpc.newStub(
                 server.newChannel(channel -> channel.flowControlWindow(SMALL_WINDOW_BYTES))));
         frames.init("t", 0);
         for (int i = 0; i < 20_000; i++) {
@@ -404,14 +404,14 @@ class PublishStreamTest {
 
     @Test
     void stopOfTheServerAnswersWhatItHasReadAndThenSaysWhy() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         frames.send(0, ProducedBatches.of("a"));
         await().until(server.disk()::isHanging);
         Thread stopping = new Thread(server.server()::close);
         stopping.start();
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
         assertThat(frames.nextResult().hasWritten()).isTrue();
         assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.SHUTTING_DOWN);
         stopping.join();
@@ -419,7 +419,7 @@ class PublishStreamTest {
 
     @Test
     void stopOfTheServerEndsOpenStreamsAtOnce() throws Exception {
-        Frames frames = open();
+        PublishStreamClient frames = open();
         frames.init("t", 0);
         frames.publish(0, ProducedBatches.of("a"));
         server.server().close();

@@ -38,7 +38,7 @@ class QueueStreamTest {
     @RegisterExtension
     private final ServerFixture server = ServerFixture.with("mq.limits.message-bytes-max=3MiB");
 
-    private static final class Work extends Conversation<ConsumeRequest, ConsumeResponse> {
+    private static final class Work extends BidiStreamClient<ConsumeRequest, ConsumeResponse> {
         Work(boolean reads) {
             super(reads);
         }

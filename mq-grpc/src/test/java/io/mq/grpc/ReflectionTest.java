@@ -52,16 +52,16 @@ class ReflectionTest {
 
     /** Sends one request and waits for its response. */
     private static <Q, A> A answer(Q request, Function<StreamObserver<A>, StreamObserver<Q>> call) {
-        CompletableFuture<A> answer = new CompletableFuture<>();
+        CompletableFuture<A> response = new CompletableFuture<>();
         StreamObserver<Q> requests = call.apply(new StreamObserver<>() {
             @Override
             public void onNext(A message) {
-                answer.complete(message);
+                response.complete(message);
             }
 
             @Override
             public void onError(Throwable t) {
-                answer.completeExceptionally(t);
+                response.completeExceptionally(t);
             }
 
             @Override
@@ -70,7 +70,7 @@ class ReflectionTest {
         requests.onNext(request);
         requests.onCompleted();
         try {
-            return answer.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return response.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError(e);
         }
@@ -90,54 +90,54 @@ class ReflectionTest {
 
     @Test
     void v1ListsAllServices() {
-        ServerReflectionResponse answer =
+        ServerReflectionResponse response =
                 ask(ServerReflectionRequest.newBuilder().setListServices("").build());
 
-        assertThat(answer.getListServicesResponse().getServiceList())
+        assertThat(response.getListServicesResponse().getServiceList())
                 .extracting(ServiceResponse::getName)
                 .containsExactlyInAnyOrder(SERVICES);
     }
 
     @Test
     void v1alphaListsAllServices() {
-        io.grpc.reflection.v1alpha.ServerReflectionResponse answer =
+        io.grpc.reflection.v1alpha.ServerReflectionResponse response =
                 ask(io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
                         .setListServices("")
                         .build());
 
-        assertThat(answer.getListServicesResponse().getServiceList())
+        assertThat(response.getListServicesResponse().getServiceList())
                 .extracting(io.grpc.reflection.v1alpha.ServiceResponse::getName)
                 .containsExactlyInAnyOrder(SERVICES);
     }
 
     @Test
     void v1GivesTheContractByTheNameOfAService() {
-        ServerReflectionResponse answer = ask(ServerReflectionRequest.newBuilder()
+        ServerReflectionResponse response = ask(ServerReflectionRequest.newBuilder()
                 .setFileContainingSymbol("mq.MessageQueueService")
                 .build());
 
-        assertThat(parse(answer.getFileDescriptorResponse().getFileDescriptorProtoList()))
+        assertThat(parse(response.getFileDescriptorResponse().getFileDescriptorProtoList()))
                 .contains(MqProto.getDescriptor().toProto());
     }
 
     @Test
     void v1alphaGivesTheContractByTheNameOfAService() {
-        io.grpc.reflection.v1alpha.ServerReflectionResponse answer =
+        io.grpc.reflection.v1alpha.ServerReflectionResponse response =
                 ask(io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
                         .setFileContainingSymbol("mq.AdminService")
                         .build());
 
-        assertThat(parse(answer.getFileDescriptorResponse().getFileDescriptorProtoList()))
+        assertThat(parse(response.getFileDescriptorResponse().getFileDescriptorProtoList()))
                 .contains(MqAdminProto.getDescriptor().toProto());
     }
 
     @ParameterizedTest
     @CsvSource({"mq.proto", "google/protobuf/timestamp.proto", "google/protobuf/duration.proto"})
     void filesThatTheContractNeedsAreGivenByTheirNames(String file) {
-        ServerReflectionResponse answer =
+        ServerReflectionResponse response =
                 ask(ServerReflectionRequest.newBuilder().setFileByFilename(file).build());
 
-        assertThat(parse(answer.getFileDescriptorResponse().getFileDescriptorProtoList()))
+        assertThat(parse(response.getFileDescriptorResponse().getFileDescriptorProtoList()))
                 .extracting(FileDescriptorProto::getName)
                 .contains(file);
     }

@@ -57,7 +57,7 @@ class SeekTest {
 
     @Test
     void openSubscriptionReplaysFromTheNewOffset() {
-        Tail tail = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         tail.await(3);
         commit(3);
 
@@ -78,7 +78,7 @@ class SeekTest {
             var unused = server.queue()
                     .publish(Requests.message("large", new byte[1 << 20]).build());
         }
-        Tail tail = Tail.notReading(server.calls(), Requests.member("large", "g", "c"));
+        SubscribeClient tail = SubscribeClient.notReading(server.calls(), Requests.member("large", "g", "c"));
         tail.take(3);
         tail.await(3);
         seek(request(EARLIEST).setTopic("large"));

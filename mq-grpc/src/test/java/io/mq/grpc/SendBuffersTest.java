@@ -60,9 +60,9 @@ class SendBuffersTest {
     void thresholdIsRaisedOnlyWhileTheCallIsReady() {
         MemoryAccount memory = new MemoryAccount(Share.GRPC_BUFFERS, 4 * WANTED_BYTES);
         SendBuffers buffers = new SendBuffers(memory);
-        SendRoom room = new SendRoom(new MemoryAccount(Share.GRPC_RESPONSES, 1), () -> 0);
+        LargeSendBudget budget = new LargeSendBudget(new MemoryAccount(Share.GRPC_RESPONSES, 1), () -> 0);
         Stream stream = new Stream();
-        var call = buffers.charge(stream, new Outlet(room.connection(), buffers, stream, () -> {}), () -> 0);
+        var call = buffers.charge(stream, new OutboundFlow(budget.connection(), buffers, stream, () -> {}), () -> 0);
         call.setOnReadyThreshold(WANTED_BYTES);
         memory.charge(memory.limit() / 2);
         call.sendMessage(ConsumeResponse.getDefaultInstance());

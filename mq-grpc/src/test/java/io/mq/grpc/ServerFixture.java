@@ -15,7 +15,7 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.file.NioDisk;
 import io.mq.core.session.Audit;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
@@ -122,7 +122,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
                 broker,
                 SessionConfig.from(configuration),
                 tls.peers()::isNode,
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 Audit.NONE,
                 SessionPlatform.real());
         server = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, tls);
@@ -139,7 +139,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) throws IOException {
-        disk.releaseForces();
+        disk.releaseFsyncs();
         stop();
         disk.deleteTree(directory);
     }
@@ -227,8 +227,8 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Opens a subscription that reads all messages as they arrive. */
-    Tail subscribe(SubscribeRequest request) {
-        return Tail.reading(calls(), request);
+    SubscribeClient subscribe(SubscribeRequest request) {
+        return SubscribeClient.reading(calls(), request);
     }
 
     void createTopic(String name, int partitions) {
@@ -242,12 +242,12 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     /** Publishes the given number of messages, without waiting for each response before sending the next. */
     void fill(String topic, int messages, int bytesEach) throws Exception {
         var request = Requests.message(topic, new byte[bytesEach]).build();
-        List<Future<PublishResponse>> answers = new ArrayList<>();
+        List<Future<PublishResponse>> responses = new ArrayList<>();
         for (int i = 0; i < messages; i++) {
-            answers.add(futures().publish(request));
+            responses.add(futures().publish(request));
         }
-        for (var answer : answers) {
-            answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        for (var response : responses) {
+            response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 }

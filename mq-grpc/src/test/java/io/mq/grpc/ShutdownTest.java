@@ -51,7 +51,7 @@ class ShutdownTest {
     @Test
     void publishesInFlightAreAnsweredBeforeTheServerCloses() throws Exception {
         server.createTopic("t", 1);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         List<Future<PublishResponse>> inFlight = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             inFlight.add(server.futures().publish(Requests.message("t", "m" + i).build()));
@@ -61,10 +61,10 @@ class ShutdownTest {
         CompletableFuture<Void> closing = CompletableFuture.runAsync(server.server()::close);
         await().until(() -> !server.broker().status().health().isReady());
         assertThat(closing).isNotDone();
-        server.disk().releaseForces();
+        server.disk().releaseFsyncs();
 
-        for (Future<PublishResponse> answer : inFlight) {
-            assertThat(answer.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        for (Future<PublishResponse> response : inFlight) {
+            assertThat(response.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             .getMessageId())
                     .isNotEmpty();
         }
@@ -74,13 +74,13 @@ class ShutdownTest {
     @Test
     void subscriptionsEndWithUnavailableAndTheAdviceToComeBack() {
         server.createTopic("t", 1);
-        Tail reader = server.subscribe(Requests.reader("t"));
-        Tail member = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient reader = server.subscribe(Requests.reader("t"));
+        SubscribeClient member = server.subscribe(Requests.member("t", "g", "c"));
         await().until(() -> server.broker().status().subscriptions() == 2);
 
         server.server().close();
 
-        for (Tail tail : List.of(reader, member)) {
+        for (SubscribeClient tail : List.of(reader, member)) {
             assertThatEnd(tail.awaitEnd())
                     .hasCode(Code.UNAVAILABLE)
                     .hasReason(Reason.SHUTTING_DOWN)
@@ -105,7 +105,7 @@ class ShutdownTest {
     @Test
     void subscribersThatKeepComingAreAllTurnedAwayAndNoneIsForgotten() {
         server.createTopic("t", 2);
-        List<Tail> tails = new ArrayList<>();
+        List<SubscribeClient> tails = new ArrayList<>();
         CompletableFuture<Void> draining = null;
         for (int i = 0; i < 2000; i++) {
             tails.add(server.subscribe(i % 2 == 0 ? Requests.reader("t") : Requests.member("t", "g", "c" + i)));
@@ -163,7 +163,7 @@ class ShutdownTest {
     @Test
     void callsThatDoNotFinishHoldTheCloseNoLongerThanTheGrace() {
         server.createTopic("t", 1);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         Future<PublishResponse> stuck =
                 server.futures().publish(Requests.message("t", "x").build());
         HealthGrpc.newStub(server.channel()).watch(HealthCheckRequest.getDefaultInstance(), new Ignored());
@@ -181,7 +181,7 @@ class ShutdownTest {
 
     private static final class Ignored implements StreamObserver<HealthCheckResponse> {
         @Override
-        public void onNext(HealthCheckResponse answer) {}
+        public void onNext(HealthCheckResponse response) {}
 
         @Override
         public void onError(Throwable t) {}
@@ -193,7 +193,7 @@ class ShutdownTest {
     @Test
     void publishesThatTheDiskReleasesAfterTheServerIsGoneDisturbNobody() throws Exception {
         server.createTopic("t", 1);
-        server.disk().holdForces();
+        server.disk().holdFsyncs();
         List<Future<PublishResponse>> stuck = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             stuck.add(server.futures().publish(Requests.message("t", "x").build()));
@@ -201,7 +201,7 @@ class ShutdownTest {
         await().until(server.disk()::isHanging);
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             server.server().close();
-            server.disk().releaseForces();
+            server.disk().releaseFsyncs();
             server.broker().close();
 
             assertThat(log.texts()).isEmpty();
@@ -267,7 +267,7 @@ class ShutdownTest {
             AtomicBoolean isAnswered = new AtomicBoolean();
             return new StreamObserver<>() {
                 @Override
-                public void onNext(T answer) {
+                public void onNext(T response) {
                     if (!isAnswered.getAndSet(true)) {
                         answered.incrementAndGet();
                     }

@@ -48,10 +48,10 @@ class SlowReadersTest {
         return MessageQueueServiceGrpc.newStub(server.newChannel());
     }
 
-    private List<Tail> stopped(int count) {
-        List<Tail> stopped = new ArrayList<>();
+    private List<SubscribeClient> stopped(int count) {
+        List<SubscribeClient> stopped = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            stopped.add(Tail.notReading(client(), Requests.reader("t")));
+            stopped.add(SubscribeClient.notReading(client(), Requests.reader("t")));
         }
         await().until(() -> sentMessages() == Math.min(count, 2));
         return stopped;
@@ -60,7 +60,7 @@ class SlowReadersTest {
     private long sentMessages() {
         return server.broker()
                 .status()
-                .figures()
+                .counters()
                 .of(server.broker().topics().describe("t").topic())
                 .deliveredMessages();
     }
@@ -68,15 +68,15 @@ class SlowReadersTest {
     @Test
     void readersGetEverythingBesideManyThatStopped() throws Exception {
         stopped(6);
-        Tail reader = Tail.reading(client(), Requests.reader("t"));
-        Tail member = Tail.reading(client(), Requests.member("t", "g", "waits-for-longer-than-members-may-stall"));
-        Consumption consumer = Consumption.open(client());
+        SubscribeClient reader = SubscribeClient.reading(client(), Requests.reader("t"));
+        SubscribeClient member = SubscribeClient.reading(client(), Requests.member("t", "g", "waits-for-longer-than-members-may-stall"));
+        ConsumeClient consumer = ConsumeClient.open(client());
         consumer.init(ConsumeInit.newBuilder().addTopics("t").build());
         consumer.credit(MESSAGES, Long.MAX_VALUE);
         assertThat(sentMessages()).isEqualTo(2);
 
         server.createTopic("small", 1);
-        Tail small = server.subscribe(Requests.reader("small"));
+        SubscribeClient small = server.subscribe(Requests.reader("small"));
         server.publish("small", "passes");
         assertThat(small.awaitTexts(1)).containsExactly("passes");
         assertThat(reader.count()).isZero();
@@ -88,8 +88,8 @@ class SlowReadersTest {
 
     @Test
     void oneReaderThatStoppedIsEndedForOneThatWaits() {
-        List<Tail> stopped = stopped(2);
-        Tail.reading(client(), Requests.reader("t")).await(MESSAGES);
+        List<SubscribeClient> stopped = stopped(2);
+        SubscribeClient.reading(client(), Requests.reader("t")).await(MESSAGES);
 
         stopped.forEach(tail -> tail.take(MESSAGES));
         await().until(() -> stopped.stream().anyMatch(tail -> tail.end().isPresent())
@@ -102,7 +102,7 @@ class SlowReadersTest {
 
     @Test
     void readerThatStoppedGoesOnWhereNobodyWaits() {
-        Tail tail = stopped(1).get(0);
+        SubscribeClient tail = stopped(1).get(0);
         tail.take(MESSAGES);
 
         assertThat(tail.await(MESSAGES)).hasSize(MESSAGES);

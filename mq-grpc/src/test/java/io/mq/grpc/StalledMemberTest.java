@@ -32,11 +32,11 @@ class StalledMemberTest {
     void stalledMemberIsEndedAndItsPartitionsGoToOthersFromTheCommittedOffset() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
-        Tail stalled =
-                Tail.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
+        SubscribeClient stalled =
+                SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
         await().until(() -> server.broker().status().subscriptions() == 1);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 5));
-        Tail heir = server.subscribe(Requests.member("t", "g", "heir"));
+        SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
 
         assertThat(heir.await(55).get(0).getOffset()).isEqualTo(5);
         stalled.take(1000);
@@ -52,7 +52,7 @@ class StalledMemberTest {
     void memberThatIsSlowButTakesMessagesStays() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
-        Tail slow = Tail.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "slow"));
+        SubscribeClient slow = SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "slow"));
 
         for (int taken = 1; taken <= 60; taken++) {
             slow.take(1);
@@ -68,8 +68,8 @@ class StalledMemberTest {
     void memberWithoutMessagesToTakeStaysHoweverLong() {
         server.createTopic("t", 1);
         server.publish("t", "only");
-        Tail reading = server.subscribe(Requests.member("t", "g", "reading"));
-        Tail notReading = Tail.notReading(server.calls(), Requests.member("t", "h", "not-reading"));
+        SubscribeClient reading = server.subscribe(Requests.member("t", "g", "reading"));
+        SubscribeClient notReading = SubscribeClient.notReading(server.calls(), Requests.member("t", "h", "not-reading"));
         await().until(() -> server.broker().status().subscriptions() == 2);
 
         await().during(Duration.ofMillis(1500))

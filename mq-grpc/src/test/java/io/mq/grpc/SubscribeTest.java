@@ -40,7 +40,7 @@ class SubscribeTest {
     void storedMessagesComeInOrderAndThenWhatArrives() {
         server.createTopic("t", 1);
         publish("t", 3);
-        Tail tail = server.subscribe(Requests.reader("t"));
+        SubscribeClient tail = server.subscribe(Requests.reader("t"));
         tail.await(3);
 
         server.publish("t", "live-1");
@@ -54,7 +54,7 @@ class SubscribeTest {
     @Test
     void subscriberOfAnEmptyTopicGetsTheFirstMessage() {
         server.createTopic("t", 1);
-        Tail tail = server.subscribe(Requests.reader("t"));
+        SubscribeClient tail = server.subscribe(Requests.reader("t"));
         await().until(() -> server.broker().status().subscriptions() == 1);
 
         server.publish("t", "first");
@@ -77,10 +77,10 @@ class SubscribeTest {
     void startAtLatestSkipsWhatIsStored() {
         server.createTopic("t", 1);
         publish("t", 3);
-        Tail member = server.subscribe(Requests.member("t", "g", "c").toBuilder()
+        SubscribeClient member = server.subscribe(Requests.member("t", "g", "c").toBuilder()
                 .setStart(Requests.LATEST)
                 .build());
-        Tail reader = server.subscribe(Requests.reader("t", Requests.LATEST));
+        SubscribeClient reader = server.subscribe(Requests.reader("t", Requests.LATEST));
         await().until(() -> ownersPosition("g").getAsLong() == 3);
 
         // The position of a subscriber without a group cannot be queried, so publish until it receives a message.
@@ -118,7 +118,7 @@ class SubscribeTest {
     void startPastTheEndBeginsWithTheNextMessage() {
         server.createTopic("t", 1);
         publish("t", 2);
-        Tail tail = server.subscribe(
+        SubscribeClient tail = server.subscribe(
                 Requests.member("t", "g", "c").toBuilder().setStart(offset(100)).build());
         await().until(() -> ownersPosition("g").getAsLong() == 2);
 
@@ -163,7 +163,7 @@ class SubscribeTest {
     void startInTheFarFutureBeginsWithTheNextMessage() {
         server.createTopic("t", 1);
         publish("t", 2);
-        Tail tail = server.subscribe(Requests.member("t", "g", "c").toBuilder()
+        SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c").toBuilder()
                 .setStart(StartPosition.newBuilder()
                         .setTime(Timestamp.newBuilder().setSeconds(253_402_300_799L)))
                 .build());
@@ -193,7 +193,7 @@ class SubscribeTest {
         publish("t", 4);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
 
-        Tail tail = server.subscribe(
+        SubscribeClient tail = server.subscribe(
                 Requests.member("t", "g", "c").toBuilder().setStart(offset(3)).build());
 
         assertThat(tail.await(1).get(0).getOffset()).isEqualTo(1);
@@ -221,8 +221,8 @@ class SubscribeTest {
     @Test
     void readersWithoutAGroupEachGetEverything() {
         server.createTopic("t", 1);
-        Tail one = server.subscribe(Requests.reader("t"));
-        Tail two = server.subscribe(Requests.reader("t"));
+        SubscribeClient one = server.subscribe(Requests.reader("t"));
+        SubscribeClient two = server.subscribe(Requests.reader("t"));
         publish("t", 3);
 
         assertThat(one.awaitTexts(3)).containsExactly("m0", "m1", "m2");
@@ -232,7 +232,7 @@ class SubscribeTest {
     @Test
     void readerOfOnePartitionGetsThatOneAlone() {
         server.createTopic("t", 3);
-        Tail tail = server.subscribe(
+        SubscribeClient tail = server.subscribe(
                 SubscribeRequest.newBuilder().setTopic("t").setPartition(1).build());
         for (int i = 0; i < 9; i++) {
             server.queue()
@@ -272,7 +272,7 @@ class SubscribeTest {
     @Test
     void readerOfAWholeTopicGetsPartitionsThatAreAddedFromTheirBeginning() {
         server.createTopic("t", 1);
-        Tail tail = server.subscribe(Requests.reader("t", Requests.LATEST));
+        SubscribeClient tail = server.subscribe(Requests.reader("t", Requests.LATEST));
         await().until(() -> server.broker().status().subscriptions() == 1);
 
         var unused = server.queue()

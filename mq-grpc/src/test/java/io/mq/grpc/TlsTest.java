@@ -118,7 +118,7 @@ class TlsTest {
     }
 
     @Test
-    void callsArePassedOnWithTheNodesOwnCertificates() throws Exception {
+    void callsAreForwardedWithTheNodeCertificates() throws Exception {
         leadership.leads("n1", server.address(), true);
 
         follower.createTopic("t", 1);

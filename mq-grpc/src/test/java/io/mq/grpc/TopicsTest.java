@@ -280,14 +280,14 @@ class TopicsTest {
     void subscriptionsOfADeletedTopicEndWithAborted() {
         server.createTopic("t", 2);
         server.createTopic("other", 1);
-        Tail reader = server.subscribe(Requests.reader("t"));
-        Tail member = server.subscribe(Requests.member("t", "g", "c"));
-        Tail other = server.subscribe(Requests.reader("other"));
+        SubscribeClient reader = server.subscribe(Requests.reader("t"));
+        SubscribeClient member = server.subscribe(Requests.member("t", "g", "c"));
+        SubscribeClient other = server.subscribe(Requests.reader("other"));
         await().until(() -> server.broker().status().subscriptions() == 3);
 
         delete("t");
 
-        for (Tail tail : List.of(reader, member)) {
+        for (SubscribeClient tail : List.of(reader, member)) {
             assertThatEnd(tail.awaitEnd())
                     .hasCode(Code.ABORTED)
                     .hasReason(Reason.TOPIC_DELETED)

@@ -25,7 +25,7 @@ class TrustedProxyTest {
     private Code guess(String client, int number) {
         Metadata headers = new Metadata();
         headers.put(
-                SignedCalls.AUTHORIZATION,
+                AuthInterceptor.AUTHORIZATION,
                 "Basic " + Base64.getEncoder().encodeToString(("user:guess" + number).getBytes(UTF_8)));
         headers.put(Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER), client);
         return Status.fromThrowable(catchThrowable(() -> AdminServiceGrpc.newBlockingStub(server.channel())
@@ -36,11 +36,11 @@ class TrustedProxyTest {
 
     @Test
     void wrongPasswordsDelayOnlyTheClientThatSentThem() {
-        int guesses = 0;
-        while (guess("203.0.113.7", guesses) == Code.UNAUTHENTICATED) {
-            assertThat(++guesses).isLessThan(20);
+        int failedLogins = 0;
+        while (guess("203.0.113.7", failedLogins) == Code.UNAUTHENTICATED) {
+            assertThat(++failedLogins).isLessThan(20);
         }
 
-        assertThat(guess("203.0.113.8", guesses)).isEqualTo(Code.UNAUTHENTICATED);
+        assertThat(guess("203.0.113.8", failedLogins)).isEqualTo(Code.UNAUTHENTICATED);
     }
 }

@@ -11,7 +11,7 @@ import io.grpc.Status.Code;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Seeds;
-import io.mq.core.broker.TopicFigures;
+import io.mq.core.broker.TopicCounters;
 import io.mq.core.error.Reason;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.ConsumeInit;
@@ -86,12 +86,12 @@ class UnreadableRecordsTest {
 
     private static RecordBatch batch(ByteString... records) {
         ByteString region = region(records);
-        return ProducedBatches.sealed(records.length, 0, region, region.size()).build();
+        return ProducedBatches.withChecksum(records.length, 0, region, region.size()).build();
     }
 
     private static RecordBatch compressed(ByteString... records) {
         ByteString region = region(records);
-        return ProducedBatches.sealed(
+        return ProducedBatches.withChecksum(
                         records.length, 2, ByteString.copyFrom(Zstd.compress(region.toByteArray())), region.size())
                 .build();
     }
@@ -128,7 +128,7 @@ class UnreadableRecordsTest {
 
     @Test
     void frameOfAStreamIsRefusedAndTheStreamGoesOn() throws Exception {
-        Frames frames = Frames.open(server.calls());
+        PublishStreamClient frames = PublishStreamClient.open(server.calls());
         frames.init("t", 0);
         Failed failed = frames.publish(0, batch(BAD_VALUE)).getFailed();
         assertThat(failed.getReason()).isEqualTo(Reason.INVALID_BATCH.name());
@@ -159,10 +159,10 @@ class UnreadableRecordsTest {
 
     private static final List<String> READABLE = List.of("good", "with other fields", "good");
 
-    private TopicFigures figures() {
+    private TopicCounters figures() {
         return server.broker()
                 .status()
-                .figures()
+                .counters()
                 .of(server.broker().topics().describe("t").topic());
     }
 
@@ -170,7 +170,7 @@ class UnreadableRecordsTest {
     void subscribersAreSentWhatCanBeReadAndTheRestIsCounted() {
         store();
 
-        Tail tail = server.subscribe(Requests.reader("t"));
+        SubscribeClient tail = server.subscribe(Requests.reader("t"));
 
         assertThat(tail.awaitTexts(3)).isEqualTo(READABLE);
         assertThat(tail.messages()).extracting(io.mq.proto.Message::getOffset).containsExactly(0L, 7L, 8L);
@@ -204,7 +204,7 @@ class UnreadableRecordsTest {
     void whoReadsBatchesGetsThemAsTheyAreStored() throws Exception {
         store();
 
-        Consumption consumption = Consumption.open(server.calls());
+        ConsumeClient consumption = ConsumeClient.open(server.calls());
         consumption.init(ConsumeInit.newBuilder().addTopics("t").build());
         consumption.credit(100, 1 << 20);
         List<RecordBatch> consumed = consumption.nextBatches().getBatchesList();

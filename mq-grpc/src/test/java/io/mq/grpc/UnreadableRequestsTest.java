@@ -96,7 +96,7 @@ class UnreadableRequestsTest {
                         CallOptions.DEFAULT.withDeadlineAfter(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS)),
                 new StreamObserver<byte[]>() {
                     @Override
-                    public void onNext(byte[] answer) {}
+                    public void onNext(byte[] response) {}
 
                     @Override
                     public void onError(Throwable failure) {
@@ -186,7 +186,7 @@ class UnreadableRequestsTest {
                                 CallOptions.DEFAULT),
                 new StreamObserver<byte[]>() {
                     @Override
-                    public void onNext(byte[] answer) {}
+                    public void onNext(byte[] response) {}
 
                     @Override
                     public void onError(Throwable failure) {

@@ -57,7 +57,7 @@ class WatchLeaderTest {
     }
 
     @Test
-    void signsOfLifeComeWhereThereAreOthers() {
+    void heartbeatsAreSentInACluster() {
         Iterator<Leader> watched = watch(node);
         Leader first = watched.next();
         assertThat(first.getNextWithin().getSeconds()).isEqualTo(1);

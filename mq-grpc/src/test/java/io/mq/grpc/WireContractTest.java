@@ -91,7 +91,7 @@ class WireContractTest {
                                 "{\"topic\": \"test-topic\", \"payload\": \"SGVsbG8=\", \"headers\": {\"key\": \"value\"}}",
                                 PublishRequest.newBuilder())
                         .build());
-        Tail tail = server.subscribe(json(
+        SubscribeClient tail = server.subscribe(json(
                         "{\"topic\": \"test-topic\", \"consumer_group\": \"test-group\", \"consumer_id\": \"consumer-1\"}",
                         SubscribeRequest.newBuilder())
                 .build());

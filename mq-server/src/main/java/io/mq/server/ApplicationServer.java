@@ -40,7 +40,7 @@ final class ApplicationServer {
     /** Boots Payara Micro without an application, because deploying an EAR during the boot crashes it. */
     static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
             throws IOException, StartupFailedException {
-        PayaraMicroBoot micro = load(ServerClasses.unpack(directory.unpacked()));
+        PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked()));
         micro.setRootDir(domain.toFile());
         micro.setLogPropertiesFile(
                 directory.extract("mq/logging.properties", "logging.properties").toFile());
@@ -110,9 +110,9 @@ final class ApplicationServer {
         } catch (JMException e) {
             throw new IllegalStateException("the application has no HTTP listener", e);
         }
-        StopChatter.beforeTheApplicationStops();
+        ShutdownNoise.beforeTheApplicationStops();
         runtime.undeploy(APPLICATION);
-        StopChatter.afterTheApplicationHasStopped();
+        ShutdownNoise.afterTheApplicationHasStopped();
         runtime.shutdown();
     }
 }

@@ -46,7 +46,7 @@ final class Node {
             signal.started();
             // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
             System.gc();
-            Greeting.print(out, http, Duration.ofNanos(System.nanoTime() - start));
+            StartupBanner.print(out, http, Duration.ofNanos(System.nanoTime() - start));
             signal.await();
             out.println("mq is stopping…");
             server.stop();

@@ -43,7 +43,7 @@ final class RuntimeDirectory implements Closeable {
         Path root = dataDirectory.resolve(NAME);
         try {
             Files.createDirectories(root);
-            requireRoom(root);
+            requireDiskSpace(root);
             FileChannel lock = lock(root, dataDirectory);
             return new RuntimeDirectory(root, plainLink(root), lock);
         } catch (AccessDeniedException e) {
@@ -74,7 +74,7 @@ final class RuntimeDirectory implements Closeable {
     }
 
     /** Checks the free disk space on the first start. Later starts reuse the space of the files already unpacked. */
-    private static void requireRoom(Path root) throws IOException, StartupFailedException {
+    private static void requireDiskSpace(Path root) throws IOException, StartupFailedException {
         long free = Files.getFileStore(root).getUsableSpace();
         if (free < BYTES && !Files.exists(root.resolve(UNPACKED))) {
             throw new StartupFailedException(

@@ -1,6 +1,6 @@
 package io.mq.server;
 
-import io.mq.server.Securing.AuthorityFolders;
+import io.mq.server.SecuritySetup.AuthorityFolders;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -170,13 +170,13 @@ final class SecureCommand implements Callable<Integer> {
 
     private SecureReport run() throws InterruptedException, StartupFailedException {
         try (CoreClasses core = CoreClasses.open()) {
-            return run(new Securing(core, directory(core)));
+            return run(new SecuritySetup(core, directory(core)));
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    private SecureReport run(Securing securing) throws IOException, InterruptedException, StartupFailedException {
+    private SecureReport run(SecuritySetup securing) throws IOException, InterruptedException, StartupFailedException {
         Optional<String> name = Optional.ofNullable(user);
         if (change.client != null) {
             return securing.addClient(
@@ -196,7 +196,7 @@ final class SecureCommand implements Callable<Integer> {
 
     private Path directory(CoreClasses core) throws StartupFailedException {
         if (dataDir.isEmpty()) {
-            String usual = (String) core.call(Securing.STOPPED_NODE, "dataDirectory");
+            String usual = (String) core.call(SecuritySetup.STOPPED_NODE, "dataDirectory");
             StartupReport.requireNoFailure();
             return Path.of(usual).toAbsolutePath().normalize();
         }

@@ -1,8 +1,8 @@
 package io.mq.server;
 
 import io.mq.cli.shell.PrivateFiles;
-import io.mq.server.Authorities.Purpose;
-import io.mq.server.Authorities.Signed;
+import io.mq.server.CertificateAuthorities.Purpose;
+import io.mq.server.CertificateAuthorities.Signed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

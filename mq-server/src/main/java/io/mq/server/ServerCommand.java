@@ -105,7 +105,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        NameCache.limit();
+        DnsCacheSettings.limit();
         // Otherwise Payara disables IPv6 for the whole process.
         setDefault("java.net.preferIPv4Stack", "false");
         // Netty's leak detection is a development aid that records a stack trace for about 1% of all buffers.
@@ -122,7 +122,7 @@ public final class ServerCommand implements Callable<Integer> {
         setDefault("mp.health.default.readiness.empty.response", "DOWN");
         setDefault("mp.health.default.startup.empty.response", "DOWN");
         try {
-            new Node(Checks.run(), ownOutput()).run();
+            new Node(PreflightChecks.run(), ownOutput()).run();
             return 0;
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());

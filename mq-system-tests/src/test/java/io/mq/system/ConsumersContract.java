@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,13 +106,13 @@ abstract class ConsumersContract {
         return SubscribeRequest.newBuilder().setTopic(name);
     }
 
-    Tail<SubscribeRequest, Message> subscribe(int node, String consumer) {
-        return Tail.subscribe(
+    RecordingCall<SubscribeRequest, Message> subscribe(int node, String consumer) {
+        return RecordingCall.subscribe(
                 servers.client(node), alone().setConsumerGroup(name).setConsumerId(consumer));
     }
 
-    private Tail<ConsumeRequest, ConsumeResponse> consume(int node) {
-        return Tail.consume(
+    private RecordingCall<ConsumeRequest, ConsumeResponse> consume(int node) {
+        return RecordingCall.consume(
                 servers.client(node), ConsumeInit.newBuilder().addTopics(name).setConsumerGroup(name));
     }
 
@@ -223,7 +223,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void namesakeEndsAMemberAndSoDoesTheEndOfTheTopic(int node) {
+    void duplicateConsumerIdOrTopicDeletionEndsAMember(int node) {
         publish(node, 0);
         var first = subscribe(node, "a");
         first.atLeast(1);
@@ -261,8 +261,8 @@ abstract class ConsumersContract {
     @MethodSource("nodes")
     void readerWithoutAGroupGetsItsPartitionOrThoseThatAreAdded(int node) {
         publishToEach(node, 1);
-        try (var one = Tail.subscribe(servers.client(node), alone().setPartition(4));
-                var all = Tail.consume(
+        try (var one = RecordingCall.subscribe(servers.client(node), alone().setPartition(4));
+                var all = RecordingCall.consume(
                         servers.client(node),
                         ConsumeInit.newBuilder()
                                 .addTopics(name)

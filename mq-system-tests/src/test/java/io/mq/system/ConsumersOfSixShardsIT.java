@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Partitioner;
@@ -62,7 +62,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
         return IntStream.range(0, SHARDS)
                 .mapToObj(shard -> IntStream.iterate(0, i -> i + 1)
                         .mapToObj(i -> prefix + i)
-                        .filter(group -> Partitioner.homeOf(group, SHARDS) == shard)
+                        .filter(group -> Partitioner.coordinatorShardOf(group, SHARDS) == shard)
                         .findFirst()
                         .orElseThrow())
                 .toList();
@@ -72,8 +72,8 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     @Test
     @Order(Integer.MAX_VALUE)
     void lossOfANodeEndsNoOtherNodesStreamAndHasNothingSentAgain() {
-        List<Tail<SubscribeRequest, Message>> subscribers = groups("plain").stream()
-                .map(group -> Tail.subscribe(
+        List<RecordingCall<SubscribeRequest, Message>> subscribers = groups("plain").stream()
+                .map(group -> RecordingCall.subscribe(
                         servers.client(LEADS_NOTHING),
                         SubscribeRequest.newBuilder().setTopic(name).setConsumerGroup(group)))
                 .toList();

@@ -83,7 +83,7 @@ class DiskFullIT {
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
             // A fast producer is stopped before the free-space threshold, and later checkpoints release journal files.
-            await().atMost(Tail.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
+            await().atMost(RecordingCall.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
             assertThat(client.calls()
@@ -96,7 +96,7 @@ class DiskFullIT {
                     .isEqualTo(stored);
             workers.settle(held, Action.ACK);
             workers.work(Math.toIntExact(stored - 1), Action.ACK);
-            workers.assertThrough(stored, 0);
+            workers.assertDrained(stored, 0);
             assertThat(publishUntilRefused(client))
                     .as("the disk was full all the while")
                     .isZero();
@@ -106,7 +106,7 @@ class DiskFullIT {
                             .setName("t")
                             .setConfig(TopicConfig.newBuilder().setRetentionBytes(8 << 20))
                             .build());
-            await().atMost(Tail.SOON)
+            await().atMost(RecordingCall.SOON)
                     .ignoreExceptions()
                     .untilAsserted(() ->
                             assertThat(client.publish("t", PAYLOAD).getOffset()).isEqualTo(stored));
@@ -146,7 +146,7 @@ class DiskFullIT {
             try {
                 full.awaitReady();
             } catch (IOException notReady) {
-                assertThat(full.awaitExit(Tail.SOON)).as(notReady.getMessage()).contains(DISK_FULL);
+                assertThat(full.awaitExit(RecordingCall.SOON)).as(notReady.getMessage()).contains(DISK_FULL);
                 return;
             }
             // This is long enough for several checkpoints and retention runs on the full disk.

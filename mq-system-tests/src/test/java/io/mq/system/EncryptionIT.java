@@ -2,7 +2,7 @@ package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
 import static io.mq.system.ClusterServers.awaitMember;
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.Calls.millis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,7 +141,7 @@ class EncryptionIT {
         ServerOptions plain = ServerOptions.in(directory.resolve("node"));
         ServerOptions options = plain.with(KEY_FILE, keyFile.toString());
         List<String> published = new ArrayList<>();
-        for (int life = 0; life < 2; life++) {
+        for (int runNumber = 0; runNumber < 2; runNumber++) {
             try (ServerProcess server = ServerProcess.start(options);
                     TestClient client = new TestClient(server.grpcAddress())) {
                 client.createTopic("secrets", 1);
@@ -149,7 +149,7 @@ class EncryptionIT {
                     published.add(publish(client, published.size()));
                 }
                 assertThat(read(client, published.size())).isEqualTo(published);
-                if (life == 0) {
+                if (runNumber == 0) {
                     leaveJobs(client);
                 }
                 server.kill();

@@ -1,7 +1,7 @@
 package io.mq.system;
 
 import static io.mq.system.ConsumersContract.PARTITIONS;
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.client.Consumer;
@@ -35,7 +35,7 @@ final class NumberedMessages {
     static void assertStoredInOrder(List<CompletableFuture<Published>> sent, long firstOffset) {
         for (int i = 0; i < sent.size(); i++) {
             assertThat(sent.get(i)
-                            .orTimeout(Tail.SOON.toSeconds(), TimeUnit.SECONDS)
+                            .orTimeout(RecordingCall.SOON.toSeconds(), TimeUnit.SECONDS)
                             .join()
                             .offset())
                     .as("offset of message %d", i)

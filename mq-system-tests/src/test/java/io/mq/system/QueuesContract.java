@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.TestQueue.HOUR_MILLIS;
 import static io.mq.system.TestQueue.as;
 import static io.mq.system.TestQueue.batch;
@@ -76,9 +76,9 @@ abstract class QueuesContract extends ConsumersContract {
 
     private Map<String, String> headersOfOnlyDeadLetter() {
         // A dead letter is written a moment after its message counts as dead.
-        List<Message> letters = soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
-        assertThat(letters).hasSize(1);
-        return letters.get(0).getHeadersMap();
+        List<Message> deadLetters = soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
+        assertThat(deadLetters).hasSize(1);
+        return deadLetters.get(0).getHeadersMap();
     }
 
     @Test
@@ -86,7 +86,7 @@ abstract class QueuesContract extends ConsumersContract {
         queue.publish(0, batch(3));
         try (var worker = queue.consume(2)) {
             List<Message> two = leased(worker, 2);
-            assertThat(queue.figures()).returns(2L, QueueFigures::getLeased).returns(1L, QueueFigures::getReady);
+            assertThat(queue.statistics()).returns(2L, QueueFigures::getLeased).returns(1L, QueueFigures::getReady);
 
             List<Settlement> nacks = TestQueue.settlements(two, as(Action.NACK).setDelay(millis(HOUR_MILLIS)));
             worker.send(ConsumeRequest.newBuilder()
@@ -94,7 +94,7 @@ abstract class QueuesContract extends ConsumersContract {
                     .build());
 
             assertThat(leased(worker, 3)).extracting(Message::getOffset).containsExactly(0L, 1L, 2L);
-            assertThat(queue.figures()).returns(1L, QueueFigures::getLeased).returns(2L, QueueFigures::getDelayed);
+            assertThat(queue.statistics()).returns(1L, QueueFigures::getLeased).returns(2L, QueueFigures::getDelayed);
         }
     }
 
@@ -106,7 +106,7 @@ abstract class QueuesContract extends ConsumersContract {
             queue.settle(queue.receive(1), as(Action.NACK).setReason("failure " + attempt));
         }
 
-        queue.assertThrough(0, 1);
+        queue.assertDrained(0, 1);
         assertThat(queue.explain(0))
                 .returns(DeliveryState.DEAD, Explanation::getState)
                 .returns("failure 3", Explanation::getReason);
@@ -150,7 +150,7 @@ abstract class QueuesContract extends ConsumersContract {
             }
         }
 
-        assertThat(queue.figures()).returns(6L, QueueFigures::getAcknowledged).returns(1L, QueueFigures::getBlocked);
+        assertThat(queue.statistics()).returns(6L, QueueFigures::getAcknowledged).returns(1L, QueueFigures::getBlocked);
         assertThat(queue.explain(0).getAttempts()).isEqualTo(3);
     }
 
@@ -162,7 +162,7 @@ abstract class QueuesContract extends ConsumersContract {
         gaps.settle(killed.unacknowledged, Action.RELEASE);
 
         assertThat(ids(gaps.work(killed.gapCount, Action.ACK))).isEqualTo(ids(killed.unacknowledged));
-        gaps.assertThrough(2L * killed.gapCount, 0);
+        gaps.assertDrained(2L * killed.gapCount, 0);
     }
 
     @Test
@@ -178,7 +178,7 @@ abstract class QueuesContract extends ConsumersContract {
         soon().untilAsserted(() -> {
             List<Message> some = queue.receive();
             queue.settle(some, some.stream().anyMatch(message -> message.getOffset() == 17) ? crash : as(Action.ACK));
-            queue.assertThrough(49, 1);
+            queue.assertDrained(49, 1);
         });
         assertThat(headersOfOnlyDeadLetter()).containsEntry("mq.dead.offset", "17");
     }
@@ -193,7 +193,7 @@ abstract class QueuesContract extends ConsumersContract {
                     .isEqualTo(attempt);
         }
 
-        soon().untilAsserted(() -> queue.assertThrough(0, 1));
+        soon().untilAsserted(() -> queue.assertDrained(0, 1));
         assertThat(headersOfOnlyDeadLetter())
                 .containsEntry("mq.dead.attempts", "3")
                 .containsEntry("mq.dead.cause", "lease_expired");
@@ -205,7 +205,7 @@ abstract class QueuesContract extends ConsumersContract {
         queue.publish(keyed("a").setTtl(millis(HOUR_MILLIS)));
         queue.publish(keyed("b").setTtl(millis(1000)));
 
-        QueueFigures afterTwoSeconds = soon().pollDelay(Duration.ofSeconds(2)).until(queue::figures, first -> true);
+        QueueFigures afterTwoSeconds = soon().pollDelay(Duration.ofSeconds(2)).until(queue::statistics, first -> true);
 
         assertThat(afterTwoSeconds).returns(1L, QueueFigures::getReady).returns(1L, QueueFigures::getExpired);
         assertThat(queue.explain(1).getState()).isEqualTo(DeliveryState.EXPIRED);
@@ -249,7 +249,7 @@ abstract class QueuesContract extends ConsumersContract {
         again.addAll(redriven.work(killed.dead.size() - again.size(), Action.ACK));
 
         assertThat(ids(again)).isEqualTo(ids(killed.dead));
-        redriven.assertThrough(again.size(), 0);
+        redriven.assertDrained(again.size(), 0);
         assertThat(redriven.redrive(RedriveRequest.Action.SHOW, 0))
                 .returns(RedriveProgress.State.FINISHED, RedriveProgress::getState)
                 .returns((long) again.size(), RedriveProgress::getRedriven);
@@ -276,7 +276,7 @@ abstract class QueuesContract extends ConsumersContract {
         assertThat(at.trySettle(messages, as(Action.NACK)))
                 .extracting(result -> result.getFailed().getReason())
                 .containsOnly("LEASE_LOST");
-        at.assertThrough(messages.size(), 0);
+        at.assertDrained(messages.size(), 0);
     }
 
     /** This test runs after the others, so that the workers' leases have expired. */
@@ -301,7 +301,7 @@ abstract class QueuesContract extends ConsumersContract {
                     .extracting(message -> queue.explain(message.getOffset()).getState())
                     .containsExactly(DeliveryState.LEASED, DeliveryState.DONE, DeliveryState.LEASED);
             queue.settle(List.of(messages.get(0), messages.get(2)), Action.ACK);
-            queue.assertThrough(3, 0);
+            queue.assertDrained(3, 0);
         }
     }
 

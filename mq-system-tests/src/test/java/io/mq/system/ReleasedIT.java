@@ -1,7 +1,7 @@
 package io.mq.system;
 
 import static io.mq.system.KeptPromises.assertKept;
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import io.mq.proto.Message;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
 import io.mq.system.process.ServerProcess;
-import io.mq.system.released.Observer;
+import io.mq.system.released.ReleaseInspector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +24,13 @@ class ReleasedIT {
     @TempDir
     private Path work;
 
-    private Observer of020() {
-        return new Observer(KeptPromises.recordOf("0.2.0"), work)
+    private ReleaseInspector of020() {
+        return new ReleaseInspector(KeptPromises.recordOf("0.2.0"), work)
                 .then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
     }
 
-    private Observer of030() {
-        return new Observer(KeptPromises.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueGoesOn);
+    private ReleaseInspector of030() {
+        return new ReleaseInspector(KeptPromises.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueGoesOn);
     }
 
     private static void assertStoredQueueGoesOn(ServerProcess server) {
@@ -64,7 +64,7 @@ class ReleasedIT {
                 queue.settle(byFirst.get(true), Action.REJECT);
                 queue.settle(byFirst.get(false), Action.ACK);
                 rejected.addAll(byFirst.get(true));
-                queue.assertThrough(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
+                queue.assertDrained(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
             });
 
             // In the released version's data, the dead-letter topic has one partition although its source topic has

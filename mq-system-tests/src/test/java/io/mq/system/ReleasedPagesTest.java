@@ -2,7 +2,7 @@ package io.mq.system;
 
 import static io.mq.system.KeptPromises.assertKept;
 
-import io.mq.system.released.Observer;
+import io.mq.system.released.ReleaseInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +14,6 @@ class ReleasedPagesTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.2.0", "0.3.0"})
     void settingsAndReasonsOfErrorsAreWhatTheyWere(String release) throws IOException {
-        assertKept(release, Observer.pages(Path.of("../docs")));
+        assertKept(release, ReleaseInspector.pages(Path.of("../docs")));
     }
 }

@@ -4,7 +4,7 @@ import static io.mq.system.NumberedMessages.assertStoredInOrder;
 import static io.mq.system.NumberedMessages.read;
 import static io.mq.system.NumberedMessages.send;
 import static io.mq.system.NumberedMessages.texts;
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

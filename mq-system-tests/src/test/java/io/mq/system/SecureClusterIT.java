@@ -110,7 +110,7 @@ class SecureClusterIT {
         }
 
         assertThat(nodes)
-                .filteredOn(this::isPassingOn)
+                .filteredOn(this::hasForwardedCalls)
                 .as("nodes that have passed calls on")
                 .hasSize(SIZE - 1);
     }
@@ -169,7 +169,7 @@ class SecureClusterIT {
     }
 
     /** Creates a user, subscribes as that user at every node, and adds the new clients to {@code clients}. */
-    private List<Tail<SubscribeRequest, Message>> subscribeEverywhere(String user, List<TestClient> clients)
+    private List<RecordingCall<SubscribeRequest, Message>> subscribeEverywhere(String user, List<TestClient> clients)
             throws Exception {
         change(
                 nodes.get(0),
@@ -179,13 +179,13 @@ class SecureClusterIT {
                 "{'name':'%s','password':'old','roles':['consumer']}".formatted(user));
         Path password = Files.writeString(directory.resolve(user), "old");
         Login login = new Login(administrator.authorities(), Optional.of(user), Optional.of(password));
-        List<Tail<SubscribeRequest, Message>> tails = new ArrayList<>();
+        List<RecordingCall<SubscribeRequest, Message>> tails = new ArrayList<>();
         for (ServerProcess server : nodes) {
             await().atMost(SOON).until(() -> listTopics(server, login) == Status.Code.OK);
             TestClient client =
                     new TestClient(login.channel(server.grpcAddress()).build());
             clients.add(client);
-            tails.add(Tail.subscribe(
+            tails.add(RecordingCall.subscribe(
                     client,
                     SubscribeRequest.newBuilder()
                             .setTopic("orders")
@@ -280,7 +280,7 @@ class SecureClusterIT {
                 .contains("by-grpc", "by-rest");
     }
 
-    private boolean isPassingOn(ServerProcess node) {
+    private boolean hasForwardedCalls(ServerProcess node) {
         try {
             return !curl(node, "/metrics").output().contains("mq_forwarded_calls_total 0.0");
         } catch (IOException e) {

@@ -86,7 +86,7 @@ class SecureIT {
     }
 
     @Test
-    void usedDirectoryKeepsItsMessagesAndItsSecuredServerTakesNobodyButWhoShowsWhoTheyAre() throws Exception {
+    void securedDirectoryKeepsItsMessagesAndRequiresAuthentication() throws Exception {
         SingleSignOn sso = new SingleSignOn();
         useWithoutSecurity(ServerOptions.in(directory));
         ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
@@ -94,8 +94,8 @@ class SecureIT {
         Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
         Path guess = Files.writeString(directory.resolve("guess"), "guess");
         Login guesser = new Login(administrator.authorities(), administrator.user(), Optional.of(guess));
-        for (int life = 0; life < 2; life++) {
-            boolean isFirst = life == 0;
+        for (int runNumber = 0; runNumber < 2; runNumber++) {
+            boolean isFirst = runNumber == 0;
             try (ServerProcess server =
                     ServerProcess.start(isFirst ? options : options.with("mq.access.open-reflection", "true"))) {
                 assertThat(server.httpUrl()).startsWith("https://");
@@ -121,7 +121,7 @@ class SecureIT {
                     assertCertificateSignsIn(server, options, administrator);
                     assertJwtSignsIn(server, sso, administrator);
                 } else {
-                    assertEveryCallIsAnsweredAsItsCallerMay(server, administrator);
+                    assertEveryCallIsAuthorized(server, administrator);
                     assertUnknownNameIsAWrongPassword(server, administrator);
                 }
             }
@@ -147,7 +147,7 @@ class SecureIT {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void assertEveryCallIsAnsweredAsItsCallerMay(ServerProcess server, Login administrator)
+    private static void assertEveryCallIsAuthorized(ServerProcess server, Login administrator)
             throws Exception {
         change(server, administrator, "POST", "access/users", "{'name':'stranger','password':'right'}");
         String stranger = basic("stranger", "right");
@@ -191,7 +191,7 @@ class SecureIT {
 
     private static Status.Code reflect(ServerProcess server, Login login) {
         ManagedChannel channel = login.channel(server.grpcAddress()).build();
-        try (Tail<ServerReflectionRequest, ServerReflectionResponse> call = new Tail<>()) {
+        try (RecordingCall<ServerReflectionRequest, ServerReflectionResponse> call = new RecordingCall<>()) {
             var requests = ServerReflectionGrpc.newStub(channel).serverReflectionInfo(call);
             requests.onNext(
                     ServerReflectionRequest.newBuilder().setListServices("").build());

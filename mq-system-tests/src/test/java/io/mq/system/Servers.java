@@ -32,7 +32,7 @@ final class Servers implements AutoCloseable {
     }
 
     static Servers single(Path directory) throws IOException {
-        ServerOptions options = ServerOptions.in(directory).onOnePort();
+        ServerOptions options = ServerOptions.in(directory).withFixedGrpcPort();
         return new Servers(List.of(ServerProcess.start(options)), List.of(options), 1);
     }
 

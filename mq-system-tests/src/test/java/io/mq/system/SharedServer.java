@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 
 import io.grpc.StatusRuntimeException;
 import io.mq.proto.DeleteConsumerGroupRequest;

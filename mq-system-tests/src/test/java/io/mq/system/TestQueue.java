@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.Tail.soon;
+import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,8 +122,8 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
         return all;
     }
 
-    Tail<ConsumeRequest, ConsumeResponse> consume(int prefetch) {
-        return Tail.consume(
+    RecordingCall<ConsumeRequest, ConsumeResponse> consume(int prefetch) {
+        return RecordingCall.consume(
                 clients.get(),
                 ConsumeInit.newBuilder()
                         .addTopics(topic)
@@ -133,7 +133,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
     }
 
     /** Waits until a stream has delivered at least {@code count} messages, and returns all of them. */
-    static List<Message> leased(Tail<ConsumeRequest, ConsumeResponse> stream, int count) {
+    static List<Message> leased(RecordingCall<ConsumeRequest, ConsumeResponse> stream, int count) {
         return soon().until(
                         () -> stream.atLeast(1).stream()
                                 .flatMap(each -> each.getLeased().getMessagesList().stream())
@@ -190,7 +190,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
                 .build());
     }
 
-    QueueFigures figures() {
+    QueueFigures statistics() {
         return calls().describeConsumerGroup(DescribeConsumerGroupRequest.newBuilder()
                         .setConsumerGroup(group)
                         .build())
@@ -198,8 +198,8 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
     }
 
     /** Asserts that the group has no backlog and the given numbers of acked and dead messages. */
-    void assertThrough(long acknowledged, long dead) {
-        assertThat(figures())
+    void assertDrained(long acknowledged, long dead) {
+        assertThat(statistics())
                 .returns(
                         0L,
                         each -> each.getReady()

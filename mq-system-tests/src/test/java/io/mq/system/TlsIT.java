@@ -145,7 +145,7 @@ class TlsIT {
     }
 
     @Test
-    void opensslFindsNothingOfThePast() throws IOException {
+    void obsoleteProtocolsAndCiphersAreRefused() throws IOException {
         assertThat(openssl(addresses().get(0), "-alpn h2").output()).contains("ALPN protocol: h2");
         for (String address : addresses()) {
             assertThat(openssl(address, "-alpn h2").output()).contains("Verify return code: 0", "TLSv1.3");

@@ -2,7 +2,7 @@ package io.mq.web;
 
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
@@ -12,7 +12,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.session.AccessAdministration.NewToken;
 import io.mq.core.session.Audit;
-import io.mq.core.session.Grant;
+import io.mq.core.session.Authorizer;
 import io.mq.core.session.Session;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
@@ -41,20 +41,20 @@ final class AccessJson {
     /** @param name absent for an anonymous caller */
     public record Me(String name, List<String> roles, String signIn, Rights may) {
         static Me of(Session session, Optional<String> topic, Optional<String> group) {
-            Grant grant = session.grant();
+            Authorizer grant = session.authorizer();
             Caller caller = grant.caller();
             return new Me(
                     caller.isKnown() ? caller.name() : null,
                     sorted(caller.roles()),
-                    Words.of(session.signIn()),
+                    EnumNames.of(session.signIn()),
                     new Rights(
                             allowed(grant, Resource.Kind.CLUSTER, Optional.empty()),
                             allowed(grant, Resource.Kind.TOPIC, topic),
                             allowed(grant, Resource.Kind.GROUP, group)));
         }
 
-        private static List<String> allowed(Grant grant, Resource.Kind kind, Optional<String> name) {
-            return grant.operations(kind, name).stream().map(Words::of).toList();
+        private static List<String> allowed(Authorizer grant, Resource.Kind kind, Optional<String> name) {
+            return grant.operations(kind, name).stream().map(EnumNames::of).toList();
         }
     }
 
@@ -107,7 +107,7 @@ final class AccessJson {
     }
 
     /**
-     * The quota of a user or role; see {@link Bound}. An omitted member means no limit.
+     * The quota of a user or role; see {@link QuotaLimit}. An omitted member means no limit.
      *
      * @param role an alternative to {@code user}; the quota applies to each user with this role
      */
@@ -122,13 +122,13 @@ final class AccessJson {
             @Within(min = 0) Long topics) {
 
         Quota read() {
-            Map<Bound, Long> bounds = new EnumMap<>(Bound.class);
-            bounds.put(Bound.PUBLISH_BYTES, publishBytes);
-            bounds.put(Bound.CONSUME_BYTES, consumeBytes);
-            bounds.put(Bound.PUBLISH_MESSAGES, publishMessages);
-            bounds.put(Bound.CONSUME_MESSAGES, consumeMessages);
-            bounds.put(Bound.CONNECTIONS, connections);
-            bounds.put(Bound.TOPICS, topics);
+            Map<QuotaLimit, Long> bounds = new EnumMap<>(QuotaLimit.class);
+            bounds.put(QuotaLimit.PUBLISH_BYTES, publishBytes);
+            bounds.put(QuotaLimit.CONSUME_BYTES, consumeBytes);
+            bounds.put(QuotaLimit.PUBLISH_MESSAGES, publishMessages);
+            bounds.put(QuotaLimit.CONSUME_MESSAGES, consumeMessages);
+            bounds.put(QuotaLimit.CONNECTIONS, connections);
+            bounds.put(QuotaLimit.TOPICS, topics);
             bounds.values().removeIf(Objects::isNull);
             return new Quota(subject(user, role), bounds);
         }
@@ -139,12 +139,12 @@ final class AccessJson {
             return new QuotaJson(
                     isUser ? name : null,
                     isUser ? null : name,
-                    quota.bounds().get(Bound.PUBLISH_BYTES),
-                    quota.bounds().get(Bound.CONSUME_BYTES),
-                    quota.bounds().get(Bound.PUBLISH_MESSAGES),
-                    quota.bounds().get(Bound.CONSUME_MESSAGES),
-                    quota.bounds().get(Bound.CONNECTIONS),
-                    quota.bounds().get(Bound.TOPICS));
+                    quota.bounds().get(QuotaLimit.PUBLISH_BYTES),
+                    quota.bounds().get(QuotaLimit.CONSUME_BYTES),
+                    quota.bounds().get(QuotaLimit.PUBLISH_MESSAGES),
+                    quota.bounds().get(QuotaLimit.CONSUME_MESSAGES),
+                    quota.bounds().get(QuotaLimit.CONNECTIONS),
+                    quota.bounds().get(QuotaLimit.TOPICS));
         }
     }
 

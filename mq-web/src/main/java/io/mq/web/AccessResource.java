@@ -52,12 +52,12 @@ public class AccessResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     @Path("me")
     public Me me(@QueryParam("topic") String topic, @QueryParam("group") String group) {
-        return Me.of(session, Words.given(topic), Words.given(group));
+        return Me.of(session, EnumNames.given(topic), EnumNames.given(group));
     }
 
     @GET
@@ -72,7 +72,7 @@ public class AccessResource {
     @Path("users")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createUser(CreateUser user) {
-        return answers.of(
+        return responder.of(
                 session.access().createUser(user.name(), Optional.ofNullable(user.password()), user.roleSet()),
                 created -> created(UserDetails.of(created)));
     }
@@ -81,7 +81,7 @@ public class AccessResource {
     @Path("users/{name}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<UserDetails> alterUser(@PathParam("name") String name, AlterUser change) {
-        return answers.of(
+        return responder.of(
                 session.access().alterUser(name, Optional.ofNullable(change.password()), change.roleSet()),
                 UserDetails::of);
     }
@@ -104,7 +104,7 @@ public class AccessResource {
     @Path("rules")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> addRule(AddRule rule) {
-        return answers.of(
+        return responder.of(
                 session.access().addRule(rule.allows(), rule.subject(), rule.permission()),
                 added -> created(RuleDetails.of(added)));
     }
@@ -127,7 +127,7 @@ public class AccessResource {
     @Path("quotas")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<QuotaJson> setQuota(QuotaJson quota) {
-        return answers.of(session.access().setQuota(quota.read()), QuotaJson::of);
+        return responder.of(session.access().setQuota(quota.read()), QuotaJson::of);
     }
 
     @DELETE
@@ -148,7 +148,7 @@ public class AccessResource {
     @Path("tokens")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createToken(CreateToken token) {
-        return answers.of(
+        return responder.of(
                 session.access()
                         .createToken(
                                 Optional.ofNullable(token.owner()),
@@ -181,8 +181,8 @@ public class AccessResource {
     public CompletionStage<AuditEventList> audit(
             @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit,
             @QueryParam("outcome") String outcome) {
-        return answers.of(
-                session.access().audit(limit, Words.find("outcome", outcome, Audit.Outcome.values())),
+        return responder.of(
+                session.access().audit(limit, EnumNames.find("outcome", outcome, Audit.Outcome.values())),
                 events -> new AuditEventList(events.stream().map(AuditEvent::of).toList()));
     }
 
@@ -191,6 +191,6 @@ public class AccessResource {
     }
 
     private CompletionStage<Response> gone(CompletableFuture<Void> deleted) {
-        return answers.of(deleted, done -> Response.noContent().build());
+        return responder.of(deleted, done -> Response.noContent().build());
     }
 }

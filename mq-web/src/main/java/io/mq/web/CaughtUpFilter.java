@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 @CaughtUp
 public class CaughtUpFilter implements ContainerRequestFilter {
 
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
     @Inject
     private Broker broker;
@@ -23,7 +23,7 @@ public class CaughtUpFilter implements ContainerRequestFilter {
     @Override
     public void filter(ContainerRequestContext request) {
         try {
-            broker.caughtUp().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            broker.caughtUp().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof BrokerException refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {

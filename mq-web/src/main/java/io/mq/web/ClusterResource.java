@@ -30,7 +30,7 @@ public class ClusterResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     public CompletionStage<Cluster> describe() {
@@ -69,6 +69,6 @@ public class ClusterResource {
     }
 
     private CompletionStage<Cluster> shown(CompletableFuture<ClusterDescription> cluster) {
-        return answers.of(cluster, Cluster::of);
+        return responder.of(cluster, Cluster::of);
     }
 }

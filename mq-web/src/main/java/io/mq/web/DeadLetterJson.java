@@ -5,7 +5,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import io.mq.web.request.Within;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +17,7 @@ final class DeadLetterJson {
 
     /** @param text null or empty means dead */
     static DeliveryState state(String text) {
-        return Words.find("state", text, new DeliveryState[] {DeliveryState.DEAD, DeliveryState.PARKED})
+        return EnumNames.find("state", text, new DeliveryState[] {DeliveryState.DEAD, DeliveryState.PARKED})
                 .orElse(DeliveryState.DEAD);
     }
 
@@ -27,12 +27,12 @@ final class DeadLetterJson {
      */
     static FailureFilter filter(String cause, String reason) {
         return new FailureFilter(
-                Optional.ofNullable(cause).map(text -> Words.read("cause", text, Cause.values())),
+                Optional.ofNullable(cause).map(text -> EnumNames.read("cause", text, Cause.values())),
                 Optional.ofNullable(reason));
     }
 
     public record DeadLetterQueue(String topic, String group, long dead, long parked, QueueJson.RedriveJob redrive) {
-        static DeadLetterQueue of(String group, QueueFigures queue) {
+        static DeadLetterQueue of(String group, QueueStatistics queue) {
             return new DeadLetterQueue(
                     queue.topic(),
                     group,
@@ -48,7 +48,7 @@ final class DeadLetterJson {
     public record FailureReason(String cause, String reason, long count, String firstAt, String lastAt) {
         static FailureReason of(FailureTally.Row row) {
             return new FailureReason(
-                    row.why().cause().map(Words::of).orElse(null),
+                    row.why().cause().map(EnumNames::of).orElse(null),
                     row.why().reason(),
                     row.count(),
                     Instant.ofEpochMilli(row.firstMillis()).toString(),

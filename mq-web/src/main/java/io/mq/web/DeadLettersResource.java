@@ -31,7 +31,7 @@ public class DeadLettersResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     @CaughtUp
@@ -41,7 +41,7 @@ public class DeadLettersResource {
             @QueryParam("pageToken") @DefaultValue("") String pageToken,
             @QueryParam("pageSize") @DefaultValue("0") Integer pageSize) {
         Page.Request request = new Page.Request("", pageToken, pageSize);
-        return answers.of(session.watch().sample(), sample -> {
+        return responder.of(session.watch().sample(), sample -> {
             List<DeadLetterQueue> queues = sample.groups().stream()
                     .filter(each -> group.isEmpty() || each.name().equals(group))
                     .flatMap(each -> each.queues().stream().map(queue -> DeadLetterQueue.of(each.name(), queue)))
@@ -50,7 +50,7 @@ public class DeadLettersResource {
                     .toList();
             Page<DeadLetterQueue> page = Page.ranked(queues, MOST_FIRST, request);
             return new DeadLetterQueueList(
-                    page.items(), queues.size(), Words.given(page.nextToken()).orElse(null));
+                    page.items(), queues.size(), EnumNames.given(page.nextToken()).orElse(null));
         });
     }
 }

@@ -22,8 +22,8 @@ public class ErrorPage extends HttpServlet {
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Object told = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
-        int status = told == null ? Status.NOT_FOUND.getStatusCode() : (int) told;
+        Object errorStatus = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
+        int status = errorStatus == null ? Status.NOT_FOUND.getStatusCode() : (int) errorStatus;
         Problem.ofHttp(status, request.getMethod(), path(request)).write(response);
     }
 }

@@ -34,18 +34,18 @@ final class EventStream implements BodySource {
     private static final Jsonb JSON = JsonbBuilder.create();
 
     private final WatchSession watch;
-    private final Answers answers;
+    private final Responder responder;
     private long eventsLeft;
     private long delayMillis;
 
-    private EventStream(WatchSession watch, Answers answers, long events) {
+    private EventStream(WatchSession watch, Responder responder, long events) {
         this.watch = watch;
-        this.answers = answers;
+        this.responder = responder;
         this.eventsLeft = events;
     }
 
     /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many streams are open */
-    static CompletionStage<Response> send(WatchSession watch, Answers answers, long events) {
+    static CompletionStage<Response> send(WatchSession watch, Responder responder, long events) {
         if (!PERMITS.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
@@ -53,9 +53,9 @@ final class EventStream implements BodySource {
                                     .formatted(STREAMS_MAX))
                     .retryAfter(INTERVAL);
         }
-        answers.exchange().setIdleMax(STALL_MAX);
-        return answers.stream(
-                Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, answers, events));
+        responder.exchange().setIdleMax(STALL_MAX);
+        return responder.stream(
+                Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, responder, events));
     }
 
     @Override
@@ -66,8 +66,8 @@ final class EventStream implements BodySource {
         CompletableFuture<Void> due =
                 new CompletableFuture<Void>().completeOnTimeout(null, delayMillis, TimeUnit.MILLISECONDS);
         delayMillis = INTERVAL.toMillis();
-        return answers.after(due)
-                .thenCompose(now -> answers.after(watch.sample()))
+        return responder.after(due)
+                .thenCompose(now -> responder.after(watch.sample()))
                 .handle((sample, failure) -> {
                     if (failure == null) {
                         return event("overview", OverviewJson.Overview.of(sample, null));

@@ -28,7 +28,7 @@ final class Export implements BodySource {
     private static final int EXPORTS_MAX = 4;
 
     /** The timeout for reading a page, and the longest wait for a quota or a leader election. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Semaphore PERMITS = new Semaphore(EXPORTS_MAX);
 
@@ -47,7 +47,7 @@ final class Export implements BodySource {
 
     /** A failure of the first page becomes the response's status. */
     static CompletionStage<Response> send(
-            Answers answers, Function<String, CompletableFuture<Listing>> pages, Encoding encoding) {
+            Responder responder, Function<String, CompletableFuture<Listing>> pages, Encoding encoding) {
         if (!PERMITS.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
@@ -57,9 +57,9 @@ final class Export implements BodySource {
         }
         return CompletableFuture.completedFuture("")
                 .thenCompose(pages)
-                .<Response>thenCompose(first -> answers.stream(
+                .<Response>thenCompose(first -> responder.stream(
                         Response.ok().type(MEDIA_TYPE),
-                        new Export(first, pages, encoding, answers.exchange().executor())))
+                        new Export(first, pages, encoding, responder.exchange().executor())))
                 .whenComplete((sent, failure) -> PERMITS.release());
     }
 
@@ -75,7 +75,7 @@ final class Export implements BodySource {
         if (!lines.isEmpty() || nextToken.isEmpty()) {
             return lines.next();
         }
-        return page(Duration.ZERO, System.nanoTime() + PATIENCE.toNanos())
+        return page(Duration.ZERO, System.nanoTime() + PAGE_TIMEOUT.toNanos())
                 .thenAccept(this::add)
                 .exceptionally(failure -> {
                     // The status has been sent, so only a last line can tell the client that the export is incomplete.

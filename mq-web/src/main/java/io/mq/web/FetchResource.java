@@ -34,7 +34,7 @@ public class FetchResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     public CompletionStage<MessageList> fetch(
@@ -45,10 +45,10 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return answers.exchange()
+        return responder.exchange()
                 .longPoll(
                         wait,
-                        () -> answers.<Fetched>load(memory -> offset == null
+                        () -> responder.<Fetched>load(memory -> offset == null
                                 ? session.fetchOldest(topic, partition, max, maxBytes, wait, memory)
                                 : session.fetch(topic, partition, offset, max, maxBytes, wait, memory)))
                 .thenCompose(fetched -> send(fetched, encoding));
@@ -61,7 +61,7 @@ public class FetchResource {
             @PathParam("partition") Integer partition,
             @QueryParam("offset") @DefaultValue("0") Long offset,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return answers.loadAndMeasure(
+        return responder.loadAndMeasure(
                         () -> session.queues().fetchKept(topic, partition, offset),
                         fetched -> fetched.messages().stream()
                                 .mapToLong(message -> MessageJson.heapBytes(message.record()))
@@ -70,7 +70,7 @@ public class FetchResource {
     }
 
     private CompletionStage<MessageList> send(Fetched fetched, Encoding encoding) {
-        return answers.sendJson(encoding, body -> MessageList.of(fetched, body));
+        return responder.sendJson(encoding, body -> MessageList.of(fetched, body));
     }
 
     @GET
@@ -80,7 +80,7 @@ public class FetchResource {
             @PathParam("topic") String topic,
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
-        return answers.load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
+        return responder.load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
                 .thenCompose(fetched -> sendRaw(fetched, offset));
     }
 
@@ -102,7 +102,7 @@ public class FetchResource {
                     Map.of("start", Long.toString(fetched.start()), "end", Long.toString(fetched.end())));
         }
         Fetched.Message message = fetched.messages().get(0);
-        return answers.send(
+        return responder.send(
                 RawMessage.head(fetched, message),
                 new MessageBody(Encoding.BASE64).appendBytes(message.record().payload()));
     }

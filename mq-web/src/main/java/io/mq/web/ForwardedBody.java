@@ -20,7 +20,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
     static final int HELD_BYTES = 128 << 10;
 
     /** Longer than an export waits for a page. */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(70);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(70);
 
     private final long length;
     private final CompletableFuture<BodySource> subscribed = new CompletableFuture<>();
@@ -42,7 +42,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
     public CompletableFuture<ByteBuffer> next() {
         CompletableFuture<ByteBuffer> asked = piece();
         subscription.request(1);
-        return asked.orTimeout(SILENCE_MAX.toSeconds(), TimeUnit.SECONDS);
+        return asked.orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private synchronized CompletableFuture<ByteBuffer> piece() {

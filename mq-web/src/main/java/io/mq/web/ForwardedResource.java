@@ -2,9 +2,9 @@ package io.mq.web;
 
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.RequestOrigin;
-import io.mq.core.session.PassedOn;
+import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
-import io.mq.web.request.FreeParameters;
+import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.OriginAttribute;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -38,19 +38,19 @@ import java.util.concurrent.CompletionStage;
 @RequestScoped
 @Consumes(MediaType.WILDCARD)
 @Produces(MediaType.WILDCARD)
-@FreeParameters("")
+@ExtraParameters("")
 public class ForwardedResource {
 
     static final String PATH = "forwarded";
 
     @Inject
-    private LeaderRequestsBean leader;
+    private HttpForwarderBean leader;
 
     @Inject
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     public CompletionStage<Response> get(@Context ContainerRequestContext request) throws IOException {
@@ -91,43 +91,43 @@ public class ForwardedResource {
         URI base = request.getUriInfo().getBaseUri();
         byte[] body = request.getEntityStream().readAllBytes();
         RequestOrigin origin = (RequestOrigin) request.getProperty(OriginAttribute.NAME);
-        return answers.after(leader.send(
-                        new LeaderRequests.Request(request.getMethod(), target.toString(), headers(request), body),
+        return responder.after(leader.send(
+                        new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership))
                 .thenCompose(answer -> {
                     if (answer.body().length() < 0 || answer.body().length() > ForwardedBody.HELD_BYTES) {
-                        answers.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
+                        responder.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
                     }
-                    return answers.stream(head(answer, base, origin), answer.body());
+                    return responder.stream(head(answer, base, origin), answer.body());
                 });
     }
 
     /** Returns the headers to forward. For an authenticated request, the caller's identity replaces the credentials. */
     private Map<String, List<String>> headers(ContainerRequestContext request) {
-        Optional<String> caller = session.passedOn();
+        Optional<String> caller = session.forwardedCaller();
         if (caller.isEmpty()) {
             return request.getHeaders();
         }
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.getHeaders());
         headers.remove(HttpHeaders.AUTHORIZATION);
-        headers.put(PassedOn.HEADER, List.of(caller.get()));
+        headers.put(ForwardedCaller.HEADER, List.of(caller.get()));
         return headers;
     }
 
-    private static Response.ResponseBuilder head(LeaderRequests.Answer answer, URI base, RequestOrigin origin) {
+    private static Response.ResponseBuilder head(HttpForwarder.LeaderResponse answer, URI base, RequestOrigin origin) {
         Response.ResponseBuilder response = Response.status(answer.status());
         answer.headers()
                 .forEach((name, values) -> values.forEach(value -> response.header(
                         name,
                         name.equalsIgnoreCase(HttpHeaders.LOCATION)
-                                ? origin.external(URI.create(here(value, base)))
+                                ? origin.external(URI.create(localLocation(value, base)))
                                 : value)));
         return response;
     }
 
     /** Rewrites a Location header to point to this node, because the client may be unable to reach the leader. */
-    static String here(String location, URI base) {
+    static String localLocation(String location, URI base) {
         return base.resolve(URI.create(location).getRawPath()).toString();
     }
 }

@@ -36,7 +36,7 @@ public class ForwardingFilter implements ContainerRequestFilter {
     private static final Set<String> MESSAGES = Set.of("messages", "partitions", "tail", GROUPS, "scheduled");
 
     /** The first path segments of requests that every node serves locally. */
-    private static final Set<String> OWN_PATHS = Set.of(
+    private static final Set<String> LOCAL_PATHS = Set.of(
             "node", "health", "endpoints", "overview", "history", "events", ClusterResource.PATH, AccessResource.PATH);
 
     /** The methods that {@link ForwardedResource} supports. Other methods are rejected locally. */
@@ -64,20 +64,20 @@ public class ForwardingFilter implements ContainerRequestFilter {
                 && MESSAGES.contains(path.get(2).getPath());
         // An explanation mentions the group's members, which only the group coordinator knows.
         if (isOfMessages && path.size() > 4 && path.get(4).getPath().equals(QueueResource.EXPLAIN)) {
-            return broker.home(path.get(3).getPath());
+            return broker.groupCoordinator(path.get(3).getPath());
         }
         if (isOfMessages && broker.takesMessagesAnywhere()) {
             return Leadership.ALONE;
         }
         boolean isOfGroup = path.size() > 1 && path.get(0).getPath().equals(GROUPS);
-        return isOfGroup ? broker.home(path.get(1).getPath()) : broker.leadership();
+        return isOfGroup ? broker.groupCoordinator(path.get(1).getPath()) : broker.leadership();
     }
 
     /** @param path the request path, relative to the API's base path */
     static boolean isForLeader(String path) {
         String bare = path.startsWith("/") ? path.substring(1) : path;
         int end = bare.indexOf('/');
-        return !OWN_PATHS.contains(end < 0 ? bare : bare.substring(0, end));
+        return !LOCAL_PATHS.contains(end < 0 ? bare : bare.substring(0, end));
     }
 
     static String target(URI request) {

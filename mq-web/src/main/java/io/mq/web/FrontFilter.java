@@ -1,7 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.error.BrokerException;
-import io.mq.web.console.BrowserRules;
+import io.mq.web.console.SecurityHeaders;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.Field;
 import io.mq.web.request.Target;
@@ -32,7 +32,7 @@ public class FrontFilter extends HttpFilter {
     private static final List<String> READING = List.of("GET", "HEAD");
 
     @Inject
-    private HttpDoor door;
+    private HttpAuthenticator authenticator;
 
     /** The servlet paths under which JAX-RS checks the method itself. */
     private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
@@ -41,24 +41,24 @@ public class FrontFilter extends HttpFilter {
     public FrontFilter() {}
 
     @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
-    FrontFilter(HttpDoor door) {
-        this.door = door;
+    FrontFilter(HttpAuthenticator authenticator) {
+        this.authenticator = authenticator;
     }
 
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse bare, FilterChain chain)
             throws IOException, ServletException {
-        HttpServletResponse response = BrowserRules.applyTo(request, bare);
+        HttpServletResponse response = SecurityHeaders.applyTo(request, bare);
         HttpServletRequest readable;
         try {
-            readable = new Readable(request);
+            readable = new ValidatedRequest(request);
             Exchange exchange = exchangeOf(request);
-            door.open(request);
+            authenticator.admit(request);
             request.setAttribute(
-                    HttpDoor.ANSWERS,
-                    new Answers(exchange, response, request.getMethod().equals("HEAD")));
+                    HttpAuthenticator.RESPONDER,
+                    new Responder(exchange, response, request.getMethod().equals("HEAD")));
         } catch (BrokerException e) {
-            e.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", Problems.seconds(delay)));
+            e.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", ProblemMappers.seconds(delay)));
             Problem.of(e).write(response);
             return;
         }
@@ -89,8 +89,8 @@ public class FrontFilter extends HttpFilter {
 
     private static void pass(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        if (HttpDoor.isToldOnlyStatus(request)) {
-            StatusOnly status = new StatusOnly(response);
+        if (HttpAuthenticator.seesOnlyStatus(request)) {
+            StatusOnlyResponse status = new StatusOnlyResponse(response);
             chain.doFilter(request, status);
             status.send();
         } else {
@@ -110,13 +110,13 @@ public class FrontFilter extends HttpFilter {
                         && request.getServletContext().getResource(request.getServletPath()) != null);
     }
 
-    private static final class Readable extends HttpServletRequestWrapper {
+    private static final class ValidatedRequest extends HttpServletRequestWrapper {
 
         private final String path;
         private final String query;
 
         /** @throws BrokerException if the path, query or Content-Type is malformed or ambiguous */
-        Readable(HttpServletRequest request) {
+        ValidatedRequest(HttpServletRequest request) {
             super(request);
             path = Target.encoded("path", request.getRequestURI());
             query = request.getQueryString() == null ? null : Target.encoded("query", request.getQueryString());
@@ -125,7 +125,7 @@ public class FrontFilter extends HttpFilter {
                         "path", "has a ';', but matrix parameters are not supported; write %3B for a literal semicolon");
             }
             List<String> contentTypes = Collections.list(request.getHeaders("Content-Type"));
-            contentTypes.forEach(Readable::requireMediaType);
+            contentTypes.forEach(ValidatedRequest::requireMediaType);
             if (contentTypes.size() > 1) {
                 throw Field.invalid("Content-Type", "is specified more than once");
             }

@@ -4,7 +4,7 @@ import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.broker.Page;
 import io.mq.core.broker.SeekRequest;
-import io.mq.core.broker.SoughtTopic;
+import io.mq.core.broker.TopicSeekResult;
 import io.mq.core.broker.TopicDescription;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
@@ -47,7 +47,7 @@ final class GroupJson {
                     page.items().stream().map(GroupSample::name).toList(),
                     page.items().stream().map(GroupSummary::of).toList(),
                     total,
-                    Words.given(page.nextToken()).orElse(null));
+                    EnumNames.given(page.nextToken()).orElse(null));
         }
     }
 
@@ -70,12 +70,12 @@ final class GroupJson {
             return new GroupSummary(
                     group.name(),
                     group.kind().name(),
-                    Words.of(group.state()),
+                    EnumNames.of(group.state()),
                     group.members(),
                     group.topics(),
                     group.lag().messages(),
                     group.lag().seconds(),
-                    Words.of(group.trend()),
+                    EnumNames.of(group.trend()),
                     OverviewJson.rounded(group.consumedPerSecond()),
                     group.count(DeliveryState.LEASED),
                     group.count(DeliveryState.DELAYED),
@@ -132,7 +132,7 @@ final class GroupJson {
                     sampled.map(each ->
                                     partition.lag() == 0 ? 0 : each.now().lag().seconds())
                             .orElse(null),
-                    sampled.map(each -> Words.of(each.trend())).orElse(null));
+                    sampled.map(each -> EnumNames.of(each.trend())).orElse(null));
         }
 
         static List<PartitionProgress> all(List<GroupPartition> partitions, List<GroupSample.Partition> sampled) {
@@ -219,7 +219,7 @@ final class GroupJson {
                     retries.maxAttempts(),
                     DurationText.format(retries.backoff()),
                     DurationText.format(retries.backoffMax()),
-                    Words.of(retries.afterLastAttempt()),
+                    EnumNames.of(retries.afterLastAttempt()),
                     retries.brakePercent(),
                     null);
         }
@@ -233,7 +233,7 @@ final class GroupJson {
 
         GroupSettings.Change toChange() {
             return new GroupSettings.Change(
-                    Optional.ofNullable(ackMode).map(text -> Words.read("ackMode", text, GroupRecord.Kind.values())),
+                    Optional.ofNullable(ackMode).map(text -> EnumNames.read("ackMode", text, GroupRecord.Kind.values())),
                     Optional.ofNullable(filter),
                     span("lease", lease),
                     Optional.ofNullable(prefetch),
@@ -241,7 +241,7 @@ final class GroupJson {
                     span("backoff", backoff),
                     span("backoffMax", backoffMax),
                     Optional.ofNullable(afterLastAttempt)
-                            .map(text -> Words.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
+                            .map(text -> EnumNames.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
                     Optional.ofNullable(brakePercent));
         }
 
@@ -346,7 +346,7 @@ final class GroupJson {
 
     public record SoughtGroup(List<SoughtPartition> partitions) {
 
-        static SoughtGroup of(List<SoughtTopic> topics) {
+        static SoughtGroup of(List<TopicSeekResult> topics) {
             return new SoughtGroup(topics.stream()
                     .flatMap(each -> each.partitions().stream().map(sought -> SoughtPartition.of(each.topic(), sought)))
                     .toList());

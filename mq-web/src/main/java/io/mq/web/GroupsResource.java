@@ -1,7 +1,7 @@
 package io.mq.web;
 
 import io.mq.core.broker.GroupDescription;
-import io.mq.core.broker.SoughtTopic;
+import io.mq.core.broker.TopicSeekResult;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.overview.GroupSample;
@@ -58,7 +58,7 @@ public class GroupsResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     @CaughtUp
@@ -69,9 +69,9 @@ public class GroupsResource {
             @QueryParam("ackMode") @DefaultValue("") String ackMode,
             @QueryParam("minLag") @DefaultValue("0") @Within(min = 0) Long minLag,
             @QueryParam("minDead") @DefaultValue("0") @Within(min = 0) Long minDead) {
-        Optional<GroupSample.State> wantedState = Words.find("state", state, GroupSample.State.values());
-        Optional<GroupRecord.Kind> kind = Words.find("ackMode", ackMode, GroupRecord.Kind.values());
-        return answers.of(session.watch().sample(), sample -> {
+        Optional<GroupSample.State> wantedState = EnumNames.find("state", state, GroupSample.State.values());
+        Optional<GroupRecord.Kind> kind = EnumNames.find("ackMode", ackMode, GroupRecord.Kind.values());
+        return responder.of(session.watch().sample(), sample -> {
             List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
                     .stream()
                             .filter(group -> asked.admits(group.name()))
@@ -89,14 +89,14 @@ public class GroupsResource {
     @Path("{group}")
     public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
         GroupDescription description = session.describeGroup(group);
-        return answers.of(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+        return responder.of(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
     }
 
     @PATCH
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        return answers.of(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
+        return responder.of(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
     }
 
     @PUT
@@ -109,7 +109,7 @@ public class GroupsResource {
     @DELETE
     @Path("{group}")
     public CompletionStage<Response> delete(@PathParam("group") String group) {
-        return answers.of(
+        return responder.of(
                 session.deleteGroup(group), deleted -> Response.noContent().build());
     }
 
@@ -124,7 +124,7 @@ public class GroupsResource {
     @Path("{group}/offsets")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<CommittedOffset> commit(@PathParam("group") String group, CommitOffset commit) {
-        return answers.of(
+        return responder.of(
                 session.commit(
                         group,
                         commit.topic(),
@@ -138,9 +138,9 @@ public class GroupsResource {
     @Path("{group}/seek")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<SoughtGroup> seek(@PathParam("group") String group, SeekGroup seek) {
-        CompletionStage<List<SoughtTopic>> sought = Boolean.TRUE.equals(seek.allTopics())
+        CompletionStage<List<TopicSeekResult>> sought = Boolean.TRUE.equals(seek.allTopics())
                 ? session.seekAllTopics(group, seek.positionInAllTopics(), Boolean.TRUE.equals(seek.dryRun()))
-                : answers.of(session.seekTopic(seek.asRequest(group)), List::of);
-        return answers.of(sought, SoughtGroup::of);
+                : responder.of(session.seekTopic(seek.asRequest(group)), List::of);
+        return responder.of(sought, SoughtGroup::of);
     }
 }

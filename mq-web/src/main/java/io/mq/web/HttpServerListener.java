@@ -47,7 +47,7 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     private Configuration configuration;
 
     @Inject
-    private HttpDoor door;
+    private HttpAuthenticator authenticator;
 
     private ExchangeFilter exchanges;
 
@@ -56,9 +56,9 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     @Override
     public void contextInitialized(ServletContextEvent event) {
         exchanges = ExchangeFilter.putInto(
-                (Transport) askListener("getTransport"), broker.memory(), configuration, door::checkEarly);
+                (Transport) askListener("getTransport"), broker.memory(), configuration, authenticator::authenticateEarly);
         probes = new HttpServerProbe[] {
-            new BarePercent(), new UnusedUpgrade(), new StalledReaders(), exchanges.adoptingOlderConnections()
+            new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe(), exchanges.adoptingOlderConnections()
         };
         filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         tls.server().ifPresent(HttpServerListener::secure);
@@ -84,7 +84,7 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
     @Override
     public void closing() {
-        ShuttingDown answer = new ShuttingDown();
+        ShutdownHttpHandler answer = new ShutdownHttpHandler();
         filters().forEach(filter -> filter.setHttpHandler(answer));
     }
 

@@ -51,19 +51,19 @@ public class ListParameters {
                 && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
     }
 
-    /** @param figures the numeric sort keys, by the name of their JSON member */
-    <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> figures) {
-        Optional<ToDoubleFunction<T>> figure = Optional.ofNullable(figures.get(sort));
-        if (figure.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {
+    /** @param metrics the numeric sort keys, by the name of their JSON member */
+    <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> metrics) {
+        Optional<ToDoubleFunction<T>> metric = Optional.ofNullable(metrics.get(sort));
+        if (metric.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {
             throw Field.invalid(
                     "sort",
                     "must be one of %s, %s, found %s"
-                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(figures.keySet())), Field.shown(sort)));
+                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.shown(sort)));
         }
-        boolean isDescending = Words.find("order", order, Order.values())
+        boolean isDescending = EnumNames.find("order", order, Order.values())
                 .map(Order.DESC::equals)
-                .orElse(figure.isPresent());
+                .orElse(metric.isPresent());
         return Page.ranked(
-                rows, new Ranking<>(nameOf, figure, isDescending), new Page.Request(prefix, pageToken, pageSize));
+                rows, new Ranking<>(nameOf, metric, isDescending), new Page.Request(prefix, pageToken, pageSize));
     }
 }

@@ -1,11 +1,11 @@
 package io.mq.web;
 
 import io.mq.core.broker.TopicDescription;
-import io.mq.core.broker.TopicFigures;
+import io.mq.core.broker.TopicCounters;
 import io.mq.core.session.Session;
 import io.mq.web.TopicJson.TopicDetails;
 import io.mq.web.TopicJson.TopicPartition;
-import io.mq.web.request.FreeParameters;
+import io.mq.web.request.ExtraParameters;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -60,9 +60,9 @@ public class MetricsResource {
 
     /** Always returns a text format, because scrapers that prefer another format also accept text. */
     @GET
-    @FreeParameters("")
+    @ExtraParameters("")
     public Response all(@Context Request request) {
-        session.requireSightOfCluster();
+        session.requireClusterVisible();
         Variant preferred = request.selectVariant(WRITTEN);
         ExpositionFormatWriter writer =
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
@@ -85,17 +85,17 @@ public class MetricsResource {
     @Produces(MediaType.APPLICATION_JSON)
     public TopicMetrics topic(@PathParam("name") String name) {
         TopicDescription description = session.describeTopic(name);
-        TopicFigures figures = session.topicFigures(description.topic());
+        TopicCounters metrics = session.topicCounters(description.topic());
         return new TopicMetrics(
                 name,
                 description.messages(),
                 description.bytes(),
-                figures.publishedMessages(),
-                figures.publishedBytes(),
-                figures.publishedPerSecond(),
-                figures.deliveredMessages(),
-                figures.deliveredBytes(),
-                figures.deliveredPerSecond(),
+                metrics.publishedMessages(),
+                metrics.publishedBytes(),
+                metrics.publishedPerSecond(),
+                metrics.deliveredMessages(),
+                metrics.deliveredBytes(),
+                metrics.deliveredPerSecond(),
                 TopicDetails.of(description).partitions());
     }
 }

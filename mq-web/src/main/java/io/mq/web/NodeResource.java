@@ -78,7 +78,7 @@ public class NodeResource {
     @GET
     @Path("node")
     public Node node() {
-        session.requireSightOfCluster();
+        session.requireClusterVisible();
         BrokerStatus status = broker.status();
         RecoverySummary recovery = status.recovery();
         return new Node(

@@ -45,7 +45,7 @@ public class OpenApiPage extends HttpServlet {
     }
 
     /** @param server the format string of the server URL in this document */
-    private static byte[] below(String prefix, byte[] document, String server) {
+    private static byte[] withPrefix(String prefix, byte[] document, String server) {
         return prefix.isEmpty()
                 ? document
                 : new String(document, StandardCharsets.UTF_8)
@@ -65,7 +65,7 @@ public class OpenApiPage extends HttpServlet {
         boolean isJsonWanted =
                 format == null ? accept != null && accept.contains("json") : format.equalsIgnoreCase("json");
         String prefix = OriginAttribute.get(request).prefix();
-        byte[] document = isJsonWanted ? below(prefix, JSON, "\"url\":\"%s\"") : below(prefix, YAML, "- url: %s\n");
+        byte[] document = isJsonWanted ? withPrefix(prefix, JSON, "\"url\":\"%s\"") : withPrefix(prefix, YAML, "- url: %s\n");
         response.setContentType(isJsonWanted ? "application/json" : "text/plain");
         response.setContentLength(document.length);
         response.getOutputStream().write(document);

@@ -8,7 +8,7 @@ import io.mq.core.overview.Gauges.TopicReading;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Timeline;
-import io.mq.core.overview.Timeline.Figure;
+import io.mq.core.overview.Timeline.TimelineMetric;
 import io.mq.core.overview.Traffic;
 import io.mq.web.GroupJson.GroupSummary;
 import io.mq.web.TopicJson.TopicSummary;
@@ -28,8 +28,8 @@ final class OverviewJson {
     private OverviewJson() {}
 
     /** Rounds to two decimals, which is enough to show a single message per history step. */
-    static double rounded(double figure) {
-        return Math.rint(figure * 100) / 100;
+    static double rounded(double metric) {
+        return Math.rint(metric * 100) / 100;
     }
 
     public record Overview(
@@ -105,7 +105,7 @@ final class OverviewJson {
     public record OverallHealth(String state, String text) {
         static OverallHealth of(Attention attention) {
             return new OverallHealth(
-                    attention.severity() == Concern.Severity.INFO ? "ok" : Words.of(attention.severity()),
+                    attention.severity() == Concern.Severity.INFO ? "ok" : EnumNames.of(attention.severity()),
                     attention.summary());
         }
     }
@@ -145,16 +145,16 @@ final class OverviewJson {
                     rounded(rate.delivered()));
         }
 
-        private static <T> long sum(List<T> all, ToLongFunction<T> figure) {
-            return all.stream().mapToLong(figure).sum();
+        private static <T> long sum(List<T> all, ToLongFunction<T> metric) {
+            return all.stream().mapToLong(metric).sum();
         }
     }
 
     public record AttentionItem(String severity, String kind, String text, String node, String topic, String group) {
         static AttentionItem of(Concern concern) {
             return new AttentionItem(
-                    Words.of(concern.severity()),
-                    Words.of(concern.kind()),
+                    EnumNames.of(concern.severity()),
+                    EnumNames.of(concern.kind()),
                     concern.text().get(),
                     concern.subject().node().orElse(null),
                     concern.subject().topic().orElse(null),
@@ -186,15 +186,15 @@ final class OverviewJson {
                     series.since().toString(),
                     Timeline.STEP.toSeconds(),
                     series.times().stream().map(Instant::getEpochSecond).toList(),
-                    column(series, Figure.PUBLISHED_PER_SECOND),
-                    column(series, Figure.DELIVERED_PER_SECOND),
-                    column(series, Figure.LAG),
-                    column(series, Figure.LAG_SECONDS),
-                    column(series, Figure.CONSUMED_PER_SECOND));
+                    column(series, TimelineMetric.PUBLISHED_PER_SECOND),
+                    column(series, TimelineMetric.DELIVERED_PER_SECOND),
+                    column(series, TimelineMetric.LAG),
+                    column(series, TimelineMetric.LAG_SECONDS),
+                    column(series, TimelineMetric.CONSUMED_PER_SECOND));
         }
 
-        private static List<Double> column(Timeline.Series series, Figure figure) {
-            List<Double> values = series.values().get(figure);
+        private static List<Double> column(Timeline.Series series, TimelineMetric metric) {
+            List<Double> values = series.values().get(metric);
             return values == null
                     ? null
                     : values.stream().map(OverviewJson::rounded).toList();

@@ -33,13 +33,13 @@ public class OverviewResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
     @Path("overview")
     public CompletionStage<Overview> overview(@QueryParam("history") @DefaultValue("false") Boolean withHistory) {
         History history = withHistory ? History.of(session.watch().history()) : null;
-        return answers.of(session.watch().sample(), sample -> Overview.of(sample, history));
+        return responder.of(session.watch().sample(), sample -> Overview.of(sample, history));
     }
 
     @GET
@@ -68,6 +68,6 @@ public class OverviewResource {
                     .allow(HttpMethod.GET)
                     .build());
         }
-        return EventStream.send(session.watch(), answers, Objects.requireNonNullElse(count, Long.MAX_VALUE));
+        return EventStream.send(session.watch(), responder, Objects.requireNonNullElse(count, Long.MAX_VALUE));
     }
 }

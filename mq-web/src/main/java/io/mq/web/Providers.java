@@ -1,6 +1,6 @@
 package io.mq.web;
 
-import io.mq.web.request.Declarations;
+import io.mq.web.request.UndeclaredInputFilter;
 import io.mq.web.request.JsonBody;
 import io.mq.web.request.Parameters;
 import io.mq.web.request.RequestHead;
@@ -21,13 +21,13 @@ final class Providers {
         return Stream.concat(
                         Stream.of(
                                 RequestHead.class,
-                                Declarations.class,
+                                UndeclaredInputFilter.class,
                                 Parameters.class,
                                 JsonBody.class,
                                 ResponseLimit.class,
-                                Problems.Refusals.class,
-                                Problems.HttpErrors.class,
-                                Problems.Everything.class),
+                                ProblemMappers.BrokerErrorMapper.class,
+                                ProblemMappers.HttpErrorMapper.class,
+                                ProblemMappers.FallbackMapper.class),
                         Stream.of(others))
                 .collect(Collectors.toUnmodifiableSet());
     }

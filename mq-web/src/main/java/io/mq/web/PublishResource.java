@@ -6,7 +6,7 @@ import io.mq.core.broker.PublishRequest;
 import io.mq.core.session.Session;
 import io.mq.web.MessageJson.Acknowledged;
 import io.mq.web.MessageJson.PublishMessage;
-import io.mq.web.request.FreeParameters;
+import io.mq.web.request.ExtraParameters;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -41,7 +41,7 @@ public class PublishResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
@@ -51,7 +51,7 @@ public class PublishResource {
 
     @POST
     @Consumes(MediaType.WILDCARD)
-    @FreeParameters(HEADER_PARAMETER)
+    @ExtraParameters(HEADER_PARAMETER)
     public CompletionStage<Response> publishRaw(
             @PathParam("topic") String topic,
             @QueryParam("key") String key,
@@ -82,7 +82,7 @@ public class PublishResource {
     }
 
     private CompletionStage<Response> publish(PublishRequest request) {
-        return answers.of(
+        return responder.of(
                 session.publish(request),
                 published -> Response.status(Response.Status.CREATED)
                         .entity(Acknowledged.of(published))

@@ -7,7 +7,7 @@ import io.mq.core.queue.Explanation;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.web.MessageJson.Content;
@@ -47,14 +47,14 @@ final class QueueJson {
 
         static Explained of(Explanation why) {
             return new Explained(
-                    Words.of(why.state()),
+                    EnumNames.of(why.state()),
                     why.text(),
                     why.attempts(),
                     why.consumerId().orElse(null),
                     why.until().map(Instant::toString).orElse(null),
                     why.since().map(Instant::toString).orElse(null),
                     GroupJson.orNull(why.behindOffset()),
-                    why.cause().map(Words::of).orElse(null),
+                    why.cause().map(EnumNames::of).orElse(null),
                     why.reason().isEmpty() ? null : why.reason(),
                     why.deadLetter()
                             .map(place -> new Place(place.partition(), place.offset()))
@@ -125,7 +125,7 @@ final class QueueJson {
             return new RedriveRequest(
                     action == null
                             ? RedriveRequest.Action.START
-                            : Words.read("action", action, RedriveRequest.Action.values()),
+                            : EnumNames.read("action", action, RedriveRequest.Action.values()),
                     messages == null ? List.of() : Place.read(messages),
                     perSecond == null ? 0 : perSecond);
         }
@@ -134,7 +134,7 @@ final class QueueJson {
     public record RedriveJob(String state, long redriven, long remaining) {
 
         static RedriveJob of(RedriveProgress progress) {
-            return new RedriveJob(Words.of(progress.state()), progress.redriven(), progress.remaining());
+            return new RedriveJob(EnumNames.of(progress.state()), progress.redriven(), progress.remaining());
         }
     }
 
@@ -155,22 +155,22 @@ final class QueueJson {
             long stateBytes,
             RedriveJob redrive) {
 
-        static QueueTopic of(QueueFigures figures) {
+        static QueueTopic of(QueueStatistics metrics) {
             return new QueueTopic(
-                    figures.topic(),
-                    figures.count(DeliveryState.READY),
-                    figures.count(DeliveryState.LEASED),
-                    figures.count(DeliveryState.DELAYED),
-                    figures.count(DeliveryState.BLOCKED),
-                    figures.count(DeliveryState.PARKED),
-                    figures.count(DeliveryState.DEAD),
-                    DurationText.format(figures.oldestAge()),
-                    figures.count(DeliveryState.DONE),
-                    figures.count(DeliveryState.FILTERED),
-                    figures.count(DeliveryState.EXPIRED),
-                    figures.count(DeliveryState.REMOVED),
-                    figures.stateBytes(),
-                    RedriveJob.of(figures.redrive()));
+                    metrics.topic(),
+                    metrics.count(DeliveryState.READY),
+                    metrics.count(DeliveryState.LEASED),
+                    metrics.count(DeliveryState.DELAYED),
+                    metrics.count(DeliveryState.BLOCKED),
+                    metrics.count(DeliveryState.PARKED),
+                    metrics.count(DeliveryState.DEAD),
+                    DurationText.format(metrics.oldestAge()),
+                    metrics.count(DeliveryState.DONE),
+                    metrics.count(DeliveryState.FILTERED),
+                    metrics.count(DeliveryState.EXPIRED),
+                    metrics.count(DeliveryState.REMOVED),
+                    metrics.stateBytes(),
+                    RedriveJob.of(metrics.redrive()));
         }
     }
 }

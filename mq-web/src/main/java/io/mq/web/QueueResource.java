@@ -6,7 +6,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
@@ -74,7 +74,7 @@ public class QueueResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @Inject
     private Configuration configuration;
@@ -96,23 +96,23 @@ public class QueueResource {
         Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
         int max = Objects.requireNonNullElse(asked.max(), 1);
-        return answers.after(
-                        answers.exchange().longPoll(wait, () -> session.queues().receive(request, max, wait)))
-                .thenCompose(parcel -> send(parcel, encoding));
+        return responder.after(
+                        responder.exchange().longPoll(wait, () -> session.queues().receive(request, max, wait)))
+                .thenCompose(leasedBatch -> send(leasedBatch, encoding));
     }
 
     /** Reads leased messages once memory is available. If the wait fails, releases them without using an attempt. */
-    private CompletionStage<Received> send(Parcel parcel, Encoding encoding) {
-        return answers.exchange()
-                .awaitResponseMemory(parcel.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * parcel.count())
+    private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
+        return responder.exchange()
+                .awaitResponseMemory(leasedBatch.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * leasedBatch.count())
                 .whenComplete((granted, refusal) -> {
                     if (refusal != null) {
-                        parcel.release();
+                        leasedBatch.release();
                     }
                 })
-                .thenCompose(granted -> answers.after(parcel.open()))
+                .thenCompose(granted -> responder.after(leasedBatch.open()))
                 .thenCompose(
-                        messages -> answers.sendJson(encoding, body -> Received.of(messages, parcel.lease(), body)));
+                        messages -> responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body)));
     }
 
     @POST
@@ -121,7 +121,7 @@ public class QueueResource {
     public CompletionStage<Settled> settle(
             @PathParam("topic") String topic, @PathParam("group") String group, Settle asked) {
         List<Settlement> settlements = asked.toSettlements();
-        return answers.of(
+        return responder.of(
                 session.queues().settle(topic, group, settlements), results -> Settled.of(settlements, results));
     }
 
@@ -132,7 +132,7 @@ public class QueueResource {
             @PathParam("group") String group,
             @QueryParam("partition") @DefaultValue("0") Integer partition,
             @QueryParam("offset") @Required Long offset) {
-        return answers.of(session.queues().explain(topic, group, new MessagePlace(partition, offset)), Explained::of);
+        return responder.of(session.queues().explain(topic, group, new MessagePlace(partition, offset)), Explained::of);
     }
 
     @GET
@@ -149,13 +149,13 @@ public class QueueResource {
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
         QueueSession queues = session.queues();
         Listing.Request request = new Listing.Request(
-                Words.read("state", state, LISTED), search, DeadLetterJson.filter(cause, reason), pageSize, pageToken);
+                EnumNames.read("state", state, LISTED), search, DeadLetterJson.filter(cause, reason), pageSize, pageToken);
         return loadPage(() -> queues.list(topic, group, request))
-                .thenCompose(page -> answers.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
+                .thenCompose(page -> responder.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
     }
 
     private CompletableFuture<Listing> loadPage(Supplier<CompletionStage<Listing>> page) {
-        return answers.loadAndMeasure(
+        return responder.loadAndMeasure(
                 page,
                 listing -> listing.messages().stream()
                         .flatMap(listed ->
@@ -176,13 +176,13 @@ public class QueueResource {
             @QueryParam("reason") String reason,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
         QueueSession queues = session.queues();
-        DeliveryState wanted = Words.read("state", state, LISTED);
+        DeliveryState wanted = EnumNames.read("state", state, LISTED);
         FailureFilter failure = DeadLetterJson.filter(cause, reason);
         return Export.send(
-                answers,
+                responder,
                 token -> loadPage(() -> queues.list(
                                 topic, group, new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token))
-                        .orTimeout(Export.PATIENCE.toSeconds(), TimeUnit.SECONDS)),
+                        .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
                 encoding);
     }
 
@@ -203,9 +203,9 @@ public class QueueResource {
                 Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
         // The response contains the edited and the original message. Reserve the maximum, because their sizes are known
         // only after the edit has taken effect.
-        return answers.exchange()
+        return responder.exchange()
                 .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))
-                .thenCompose(granted -> answers.after(session.queues()
+                .thenCompose(granted -> responder.after(session.queues()
                         .edit(
                                 topic,
                                 group,
@@ -213,7 +213,7 @@ public class QueueResource {
                                 payload,
                                 edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
                                 edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()))))
-                .thenCompose(edited -> answers.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
+                .thenCompose(edited -> responder.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
     }
 
     @POST
@@ -221,7 +221,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> free(
             @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return answers.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::new);
+        return responder.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::new);
     }
 
     @POST
@@ -229,7 +229,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> skip(
             @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return answers.of(session.queues().skip(topic, group, Place.read(selection.messages())), Changed::new);
+        return responder.of(session.queues().skip(topic, group, Place.read(selection.messages())), Changed::new);
     }
 
     @GET
@@ -238,7 +238,7 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state) {
-        return answers.of(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
+        return responder.of(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
     }
 
     @POST
@@ -246,7 +246,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> discard(
             @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
-        return answers.of(session.queues().discard(topic, group, asked.toRequest()), Changed::new);
+        return responder.of(session.queues().discard(topic, group, asked.toRequest()), Changed::new);
     }
 
     @POST
@@ -257,18 +257,18 @@ public class QueueResource {
         RedriveRequest request = asked.toRequest();
         FailureFilter failure = DeadLetterJson.filter(asked.cause(), asked.reason());
         if (failure.equals(FailureFilter.ANY)) {
-            return answers.of(session.queues().redrive(topic, group, request), RedriveJob::of);
+            return responder.of(session.queues().redrive(topic, group, request), RedriveJob::of);
         }
         if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
             throw Field.invalid("reason", "and cause select the messages for a new redrive; omit messages and action");
         }
-        return answers.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
+        return responder.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
     }
 
     @GET
     @Path("redrive")
     public CompletionStage<RedriveJob> showRedrive(@PathParam("topic") String topic, @PathParam("group") String group) {
-        return answers.of(
+        return responder.of(
                 session.queues().redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW)), RedriveJob::of);
     }
 }

@@ -55,7 +55,7 @@ public class SearchParameters {
 
     Query toQuery(String topic) {
         Criteria criteria = new Criteria(
-                Words.given(key).map(StandardCharsets.UTF_8::encode),
+                EnumNames.given(key).map(StandardCharsets.UTF_8::encode),
                 PublishResource.headerParameters(uri),
                 text,
                 Filter.parse(filter));
@@ -69,12 +69,12 @@ public class SearchParameters {
     }
 
     /** @param search may run twice, if there is no memory for its first result */
-    CompletionStage<FoundMessages> answer(Answers answers, Supplier<CompletionStage<Findings>> search) {
-        return answers.loadAndMeasure(
+    CompletionStage<FoundMessages> answer(Responder responder, Supplier<CompletionStage<Findings>> search) {
+        return responder.loadAndMeasure(
                         search,
                         found -> found.hits().stream()
                                 .mapToLong(hit -> MessageJson.heapBytes(hit.record()))
                                 .sum())
-                .thenCompose(found -> answers.sendJson(encoding, body -> FoundMessages.of(found, body)));
+                .thenCompose(found -> responder.sendJson(encoding, body -> FoundMessages.of(found, body)));
     }
 }

@@ -5,7 +5,7 @@ import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import io.mq.core.session.Session;
 import io.mq.web.SearchJson.FoundMessages;
-import io.mq.web.request.FreeParameters;
+import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -30,10 +30,10 @@ public class SearchResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
-    @FreeParameters(PublishResource.HEADER_PARAMETER)
+    @ExtraParameters(PublishResource.HEADER_PARAMETER)
     public CompletionStage<FoundMessages> search(
             @PathParam("topic") String topic,
             @QueryParam("order") @DefaultValue("newest") String order,
@@ -49,11 +49,11 @@ public class SearchResource {
                 Optional.ofNullable(toOffset));
         Query query = asked.toQuery(topic);
         return asked.answer(
-                answers,
+                responder,
                 () -> session.watch()
                         .search(
                                 query,
                                 window,
-                                Words.read("order", order.isEmpty() ? "newest" : order, Direction.values())));
+                                EnumNames.read("order", order.isEmpty() ? "newest" : order, Direction.values())));
     }
 }

@@ -3,7 +3,7 @@ package io.mq.web;
 import io.mq.core.search.Query;
 import io.mq.core.session.Session;
 import io.mq.web.SearchJson.FoundMessages;
-import io.mq.web.request.FreeParameters;
+import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -28,10 +28,10 @@ public class TailResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @GET
-    @FreeParameters(PublishResource.HEADER_PARAMETER)
+    @ExtraParameters(PublishResource.HEADER_PARAMETER)
     public CompletionStage<FoundMessages> tail(
             @PathParam("topic") String topic,
             @QueryParam("last") @DefaultValue("0") @Within(min = 0, max = 1000) Integer last,
@@ -39,11 +39,11 @@ public class TailResource {
             @BeanParam SearchParameters asked) {
         Query query = asked.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
-        return asked.answer(answers, () -> {
+        return asked.answer(responder, () -> {
             // This tail starts at the end of the topic, so a retry would silently skip the messages that the first run
             // found.
             if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
-                throw answers.noMemory();
+                throw responder.noMemory();
             }
             return session.watch().tail(query, last, wait);
         });

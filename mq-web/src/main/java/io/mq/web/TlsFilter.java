@@ -95,13 +95,13 @@ final class TlsFilter extends SSLBaseFilter {
         try {
             return super.handleRead(filters);
         } catch (SSLException e) {
-            tellWhy(filters);
+            sendAlert(filters);
             throw e;
         }
     }
 
     /** Sends the pending TLS alert. The client would otherwise see only a closed connection. */
-    private static void tellWhy(FilterChainContext filters) throws SSLException {
+    private static void sendAlert(FilterChainContext filters) throws SSLException {
         SSLEngine engine = SSLUtils.getSSLEngine(filters.getConnection());
         ByteBuffer alert = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {

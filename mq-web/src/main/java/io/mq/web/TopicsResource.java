@@ -57,7 +57,7 @@ public class TopicsResource {
     private Session session;
 
     @Inject
-    private Answers answers;
+    private Responder responder;
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
@@ -66,7 +66,7 @@ public class TopicsResource {
         String name = request.name();
         int partitions = request.partitions() == null ? 0 : request.partitions();
         String topics = OriginAttribute.get(http).external(uri.getAbsolutePath());
-        return answers.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
+        return responder.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
             Response.ResponseBuilder response = created.isNew()
                     ? Response.created(UriBuilder.fromUri(topics).path(name).build())
                     : Response.ok();
@@ -79,10 +79,10 @@ public class TopicsResource {
     @CaughtUp
     public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
         List<Gauges.TopicReading> topics = readings(asked);
-        return answers.of(session.watch().sample(), sample -> {
+        return responder.of(session.watch().sample(), sample -> {
             Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
             return new TopicList(
-                    page.items(), topics.size(), Words.given(page.nextToken()).orElse(null));
+                    page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
         });
     }
 
@@ -101,7 +101,7 @@ public class TopicsResource {
     @Path("{topic}")
     public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
         TopicDescription description = session.describeTopic(topic);
-        return answers.of(
+        return responder.of(
                 session.watch().sample(),
                 sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
     }
@@ -111,7 +111,7 @@ public class TopicsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<TopicDetails> alter(@PathParam("topic") String topic, AlterTopic request) {
         int partitions = request.partitions() == null ? 0 : request.partitions();
-        return answers.of(
+        return responder.of(
                 session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
                 altered -> TopicDetails.of(session.describeTopic(altered)));
     }
@@ -119,7 +119,7 @@ public class TopicsResource {
     @DELETE
     @Path("{topic}")
     public CompletionStage<Response> delete(@PathParam("topic") String topic) {
-        return answers.of(
+        return responder.of(
                 session.deleteTopic(topic), deleted -> Response.noContent().build());
     }
 
@@ -127,7 +127,7 @@ public class TopicsResource {
     @Path("{topic}/scheduled/{scheduleId}")
     public CompletionStage<Response> cancelScheduled(
             @PathParam("topic") String topic, @PathParam("scheduleId") String scheduleId) {
-        return answers.of(
+        return responder.of(
                 session.cancelScheduled(topic, scheduleId),
                 cancelled -> Response.noContent().build());
     }
@@ -136,6 +136,6 @@ public class TopicsResource {
     @Path("{topic}/shred")
     @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
     public CompletionStage<ShreddedTopic> shred(@PathParam("topic") String topic) {
-        return answers.of(session.shredTopic(topic), ShreddedTopic::of);
+        return responder.of(session.shredTopic(topic), ShreddedTopic::of);
     }
 }

@@ -92,7 +92,7 @@ final class WorkJson {
             }
             return new Settlement(
                     token,
-                    Words.read(path + "action", action, Settlement.Action.values()),
+                    EnumNames.read(path + "action", action, Settlement.Action.values()),
                     Optional.ofNullable(delay),
                     reason == null ? "" : reason);
         }
@@ -114,7 +114,7 @@ final class WorkJson {
             return new SettleResult(
                     asked.token(),
                     result.failure().isEmpty(),
-                    result.state().map(Words::of).orElse(null),
+                    result.state().map(EnumNames::of).orElse(null),
                     result.failure().map(Problem::of).orElse(null));
         }
     }

@@ -67,7 +67,7 @@ class AccessTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyRequestIsAnsweredAsItsSenderMay() throws IOException {
+    Stream<DynamicTest> everyOperationEnforcesPermissions() throws IOException {
         String openApi;
         try (InputStream in = OpenApiPage.class.getResourceAsStream("/io/mq/web/openapi.yaml")) {
             openApi = new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -104,7 +104,7 @@ class AccessTest {
     }
 
     @Test
-    void pagesOfOtherSitesMaySendNothing() throws Exception {
+    void crossSiteRequestsAreRejected() throws Exception {
         for (String origin : List.of("http://elsewhere.example", "null", "http://127.0.0.1:1")) {
             assertThat(sentBy(origin)).as(origin).isEqualTo(403);
         }

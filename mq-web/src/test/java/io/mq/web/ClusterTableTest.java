@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ClusterTableTest {
 
     @Test
-    void saysWhoLeadsHowFarOthersAreAndWhatIsWrong() {
+    void showsLeaderLagAndProblems() {
         ClusterDescription cluster = new ClusterDescription(
                 Optional.of("c1"),
                 Optional.of("n1"),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EventStreamTest {
     private static final int STREAMS_MAX = 32;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final List<Socket> clients = new ArrayList<>();
     private WebFixture node;
@@ -48,7 +48,7 @@ class EventStreamTest {
         Socket client = new Socket();
         clients.add(client);
         client.setReceiveBufferSize(1);
-        client.setSoTimeout((int) PATIENCE.toMillis());
+        client.setSoTimeout((int) TIMEOUT.toMillis());
         client.connect(node.address());
         client.getOutputStream().write("GET /api/v1/events HTTP/1.1\r\nHost: mq\r\n\r\n".getBytes(US_ASCII));
         assertThat(client.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
@@ -59,7 +59,7 @@ class EventStreamTest {
     }
 
     @Test
-    void clientsThatDoNotReadTakeAllPlacesOnlyUntilTheyAreClosed() throws IOException {
+    void stalledClientsHoldAllStreamsOnlyUntilDisconnected() throws IOException {
         for (int i = 0; i < STREAMS_MAX; i++) {
             openAndStall();
         }
@@ -67,7 +67,7 @@ class EventStreamTest {
         assertThat(refused.status()).isEqualTo(429);
         assertThat(refused.body()).contains("32 event streams");
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(oneEvent().body()).contains("event: overview"));
     }

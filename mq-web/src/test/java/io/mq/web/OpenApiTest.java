@@ -2,7 +2,7 @@ package io.mq.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.web.request.Declarations;
+import io.mq.web.request.UndeclaredInputFilter;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -116,7 +116,7 @@ class OpenApiTest {
     void hasTheParametersOfEachOperationWithTheirDefaultsAndBounds() {
         operations().forEach((operation, methods) -> {
             List<String> declared = methods.stream()
-                    .flatMap(Declarations::queryParameters)
+                    .flatMap(UndeclaredInputFilter::queryParameters)
                     .map(OpenApiTest::shown)
                     .toList();
             Object parameters = at(documented(operation), "parameters");

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 /** Tests queues over REST. */
 class QueueRequestsTest extends RequestsThroughFollower {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void eachVerbIsAnsweredInOrderAndCounted() {
+    void eachActionIsAnsweredInOrderAndCounted() {
         publish(6);
         call(200, "PUT " + group, "{'backoff': '5m'}");
         String received =
@@ -54,7 +54,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     void deadLettersAreExportedEditedAndRedriven() {
         publish(1200);
         call(200, "PATCH " + group, "{'brakePercent': 100}");
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             settle(post("receive", "{'max': 1000}"), "reject");
             return get(group).contains("'dead':1200");
         });
@@ -86,7 +86,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
         publish(4);
         settle(post("receive", "{'max': 4, 'wait': '10s'}"), "reject", "reject", "reject", "park");
         post("redrive", "{'messages': [{'offset': 0}]}");
-        await().atMost(PATIENCE).until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
+        await().atMost(TIMEOUT).until(() -> get(queue + "/explain?offset=0").contains("'state':'ready'"));
         String named = "'messages': [{'offset': 0}, {'offset': 1}, {'offset': 1}, {'offset': 3}]";
 
         assertThat(call(400, "POST " + queue + "/discard", "{%s, 'expected': 2}".formatted(named)))
@@ -112,7 +112,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void exportWaitsWhereThatHelpsAndElseSaysThatItBrokeOff() throws IOException {
+    void exportRetriesTransientErrorsAndReportsOthers() throws IOException {
         Iterator<CompletableFuture<Listing>> pages = List.<CompletableFuture<Listing>>of(
                         CompletableFuture.failedFuture(
                                 BrokerException.of(Reason.BROKER_BUSY, "later").retryAfter(Duration.ZERO)),
@@ -131,7 +131,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
         List<CompletableFuture<HttpResponse<String>>> polls = IntStream.range(0, 60)
                 .mapToObj(i -> send("POST " + queue + "/receive", "{'wait': '30s'}"))
                 .toList();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> leader.broker().queues().dispatchers().count() == polls.size());
         polls.forEach(poll -> call(201, "POST " + topic + "/messages", "{'payload': ''}"));
         assertThat(polls.stream()
@@ -160,7 +160,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
                 .contains("'ttl':'1h'", "'keepUnsettled':true");
         call(201, "POST " + topic + "/messages?ttl=1ms", "");
         publish(1);
-        await().atMost(PATIENCE).untilAsserted(() -> call(404, "GET " + topic + "/partitions/0/messages/0", ""));
+        await().atMost(TIMEOUT).untilAsserted(() -> call(404, "GET " + topic + "/partitions/0/messages/0", ""));
         assertThat(all("offset", get(topic + "/partitions/0/messages"))).containsExactly("1");
     }
 

@@ -136,7 +136,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> membersThatAreNotKnownAreNamedWithTheNearest() {
+    Stream<DynamicTest> unknownMembersAreReportedWithTheClosestMatch() {
         return tests(
                 post(MESSAGES, "{\"temperature\":20}", 400, "temperature", "payload"),
                 post(
@@ -459,7 +459,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> anyBodyIsAMessageAndWhatCannotBeAnsweredIsSaid() {
+    Stream<DynamicTest> anyBodyIsAMessageAndHttpErrorsAreExplained() {
         return tests(
                 post(MESSAGES, "hello", 201, "\"offset\"").with(),
                 post(MESSAGES, "", 201),
@@ -535,7 +535,7 @@ public abstract class RequestsContract {
     }
 
     @Test
-    void methodsThatThereAreNotAreAnsweredWithThoseThatThereAre() throws IOException {
+    void unsupportedMethodGetsAnAllowHeader() throws IOException {
         Answer answer = send(row("DELETE", "/api/v1/topics", "", 405));
 
         assertThat(answer.status()).isEqualTo(405);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RequestsTest extends RequestsContract {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private static Path directory;
@@ -33,16 +33,16 @@ class RequestsTest extends RequestsContract {
     }
 
     @Test
-    void bodiesThatBreakOffLeaveRoomForOthers() throws IOException {
+    void abortedUploadsReleaseTheirMemory() throws IOException {
         String head = "POST /api/v1/topics/t/messages HTTP/1.1\r\nHost: mq\r\nContent-Length: 1000000\r\n\r\n";
         MemoryAccount requests = fixture.broker().memory().account(Share.HTTP_REQUESTS);
         for (int i = 0; i < 10; i++) {
             try (Socket client = new Socket()) {
                 client.connect(fixture.address());
                 client.getOutputStream().write((head + "x".repeat(200_000)).getBytes(StandardCharsets.UTF_8));
-                await().atMost(PATIENCE).until(() -> requests.used() >= 200_000);
+                await().atMost(TIMEOUT).until(() -> requests.used() >= 200_000);
             }
-            await().atMost(PATIENCE).until(() -> requests.used() == 0);
+            await().atMost(TIMEOUT).until(() -> requests.used() == 0);
         }
 
         Answer answer = new RawHttp(fixture.address()).send("POST", "/api/v1/topics/t/messages", new byte[90_000]);

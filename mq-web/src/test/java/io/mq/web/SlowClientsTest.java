@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests clients that stop reading or sending, with more clients than the server has threads. */
 class SlowClientsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Larger than the kernel's send buffer. */
     private static final int LARGE = 6 << 20;
@@ -75,7 +75,7 @@ class SlowClientsTest {
         Socket client = new Socket();
         clients.add(client);
         client.setReceiveBufferSize(1);
-        client.setSoTimeout((int) PATIENCE.toMillis());
+        client.setSoTimeout((int) TIMEOUT.toMillis());
         client.connect(node.address());
         client.getOutputStream().write(request.getBytes(US_ASCII));
         return client;
@@ -107,7 +107,7 @@ class SlowClientsTest {
         for (int i = 0; i < 8; i++) {
             open(request(line, 0, ""));
         }
-        await().atMost(PATIENCE).until(() -> responses.waiting() > 0);
+        await().atMost(TIMEOUT).until(() -> responses.waiting() > 0);
 
         assertBystanderIsServed();
         assertThat(http.send("GET", "/api/v1/topics/t/partitions/0/messages/1", new byte[0])
@@ -115,7 +115,7 @@ class SlowClientsTest {
                 .hasSize(10_000);
         assertThat(responses.used()).isLessThan(2L * LARGE);
 
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             node.passTenSeconds();
             return responses.waiting() == 0 && responses.used() == 0;
         });
@@ -126,7 +126,7 @@ class SlowClientsTest {
         publishLarge();
         responses.charge(responses.limit());
         Socket worker = open(request("POST " + RECEIVE, 14, "{\"wait\":\"20s\"}"));
-        await().atMost(PATIENCE).until(() -> responses.waiting() == 1);
+        await().atMost(TIMEOUT).until(() -> responses.waiting() == 1);
 
         responses.release(responses.limit());
 
@@ -135,7 +135,7 @@ class SlowClientsTest {
                 .startsWith("HTTP/1.1 200")
                 .contains("\"payload\":\"AAAA");
         closeClients();
-        await().atMost(PATIENCE).until(() -> responses.used() == 0);
+        await().atMost(TIMEOUT).until(() -> responses.used() == 0);
     }
 
     @Test
@@ -143,13 +143,13 @@ class SlowClientsTest {
         for (int i = 0; i < 100; i++) {
             open(request("POST " + MESSAGES, LARGE, "{\"payload\""));
         }
-        await().atMost(PATIENCE).until(() -> requests.used() == 100 * 4 * 10);
+        await().atMost(TIMEOUT).until(() -> requests.used() == 100 * 4 * 10);
 
         assertBystanderIsServed();
         publishLarge();
 
         closeClients();
-        await().atMost(PATIENCE).until(() -> requests.used() == 0);
+        await().atMost(TIMEOUT).until(() -> requests.used() == 0);
     }
 
     @Test
@@ -159,10 +159,10 @@ class SlowClientsTest {
         // would reset the connection.
         int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
-        await().atMost(PATIENCE).until(() -> requests.used() >= 4L * LARGE);
+        await().atMost(TIMEOUT).until(() -> requests.used() >= 4L * LARGE);
         open(request("POST " + MESSAGES, LARGE, "x".repeat(150_000)));
 
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             node.passTenSeconds();
             return requests.used() == 0;
         });
@@ -189,7 +189,7 @@ class SlowClientsTest {
         assertBystanderIsServed();
 
         closeClients();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> http.send("GET", "/api/v1/topics", new byte[0], "X-Large: " + "x".repeat(headerBytes))
                                 .status(),
@@ -224,7 +224,7 @@ class SlowClientsTest {
         assertThat(http.send("GET", poll + "1ms", new byte[0]).status()).isEqualTo(429);
 
         assertBystanderIsServed();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> http.send("GET", poll + "1ms", new byte[0]).status() == 200);
     }
 

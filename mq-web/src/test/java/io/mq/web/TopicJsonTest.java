@@ -37,7 +37,7 @@ class TopicJsonTest {
     }
 
     @Test
-    void falseIsAnotherAnswerThanNone() {
+    void falseDiffersFromOmitted() {
         assertMeans(new TopicSettings(null, null, null, false, null, null), validating(false));
         assertMeans(new TopicSettings(null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }

@@ -12,7 +12,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.Configuration;
 import io.mq.core.session.Audit;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.Session;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
@@ -103,7 +103,7 @@ final class WebFixture implements AutoCloseable {
                 broker,
                 SessionConfig.from(configuration),
                 chain -> false,
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 Audit.NONE,
                 SessionPlatform.real());
         AbstractBinder beans = new AbstractBinder() {
@@ -113,14 +113,14 @@ final class WebFixture implements AutoCloseable {
                 bind(configuration).to(Configuration.class);
                 bind(NodeTls.NONE).to(NodeTls.class);
                 bind(new PrometheusRegistry()).to(PrometheusRegistry.class);
-                bind(PatientLeaderRequests.class).to(LeaderRequestsBean.class).in(Singleton.class);
-                bindFactory(AnswersOfRequest.class).to(Answers.class).in(RequestScoped.class);
+                bind(LongTimeoutForwarderBean.class).to(HttpForwarderBean.class).in(Singleton.class);
+                bindFactory(ResponderOfRequest.class).to(Responder.class).in(RequestScoped.class);
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
             }
         };
-        HttpDoor door = new HttpDoor(sessions);
+        HttpAuthenticator authenticator = new HttpAuthenticator(sessions);
         WebappContext context = new WebappContext("mq");
-        FilterRegistration front = context.addFilter("front", new FrontFilter(door));
+        FilterRegistration front = context.addFilter("front", new FrontFilter(authenticator));
         front.setAsyncSupported(true);
         front.addMappingForUrlPatterns(EnumSet.of(DispatcherType.REQUEST), "/*");
         serve(context, new ApiApplication(), beans);
@@ -142,13 +142,13 @@ final class WebFixture implements AutoCloseable {
         server.getServerConfiguration()
                 .getMonitoringConfig()
                 .getWebServerConfig()
-                .addProbes(new BarePercent(), new UnusedUpgrade(), new StalledReaders());
+                .addProbes(new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe());
         server.start();
-        exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, door::checkEarly);
+        exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly);
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */
-    static final class PatientLeaderRequests extends LeaderRequestsBean {
+    static final class LongTimeoutForwarderBean extends HttpForwarderBean {
 
         @Override
         protected Duration connectTimeout() {
@@ -156,7 +156,7 @@ final class WebFixture implements AutoCloseable {
         }
     }
 
-    /** Replaces the CDI producer {@link HttpDoor#session}. */
+    /** Replaces the CDI producer {@link HttpAuthenticator#session}. */
     private static final class SessionOfRequest implements Supplier<Session> {
 
         @Inject
@@ -164,18 +164,18 @@ final class WebFixture implements AutoCloseable {
 
         @Override
         public Session get() {
-            return HttpDoor.of(request);
+            return HttpAuthenticator.of(request);
         }
     }
 
-    private static final class AnswersOfRequest implements Supplier<Answers> {
+    private static final class ResponderOfRequest implements Supplier<Responder> {
 
         @Inject
         private HttpServletRequest request;
 
         @Override
-        public Answers get() {
-            return new HttpDoor().answers(request);
+        public Responder get() {
+            return new HttpAuthenticator().responder(request);
         }
     }
 

@@ -48,18 +48,18 @@ public record Comparison(Side measured, Side reference, Consumer<String> progres
         for (int round = 0; round <= rounds; round++) {
             double referenceRate = reference.rate().perSecond();
             double measuredRate = measured.rate().perSecond();
-            tell(round == 0 ? "warm-up" : "round " + round, measuredRate, referenceRate);
+            report(round == 0 ? "warm-up" : "round " + round, measuredRate, referenceRate);
             if (round > 0) {
                 measuredRates.add(measuredRate);
                 referenceRates.add(referenceRate);
             }
         }
         Medians medians = new Medians(Median.of(measuredRates), Median.of(referenceRates));
-        tell("median", medians.measured(), medians.reference());
+        report("median", medians.measured(), medians.reference());
         return medians;
     }
 
-    private void tell(String title, double measuredRate, double referenceRate) {
+    private void report(String title, double measuredRate, double referenceRate) {
         progress.accept("%-8s %s %,9.0f/s   %s %,9.0f/s   ratio %.2f"
                 .formatted(
                         title,

@@ -5,7 +5,7 @@ import io.mq.bench.compare.Comparison.Side;
 import io.mq.bench.compare.Median;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
-import io.mq.bench.server.OwnServer;
+import io.mq.bench.server.RestartableServer;
 import io.mq.client.ProducerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,8 +68,8 @@ public final class DeliveryCommand implements Callable<Integer> {
         }
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("workload", "delivery");
-        try (OwnServer reference = OwnServer.start(beside);
-                OwnServer measured = OwnServer.start(Optional.empty())) {
+        try (RestartableServer reference = RestartableServer.start(beside);
+                RestartableServer measured = RestartableServer.start(Optional.empty())) {
             figures.put("full_batches_delivered_per_s", compare(measured, reference, FULL_BATCH_BYTES));
             figures.put("small_batches_delivered_per_s", compare(measured, reference, SMALL_BATCH_BYTES));
         }
@@ -77,7 +77,7 @@ public final class DeliveryCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Object> compare(OwnServer measured, OwnServer reference, int batchBytes)
+    private Map<String, Object> compare(RestartableServer measured, RestartableServer reference, int batchBytes)
             throws IOException, InterruptedException {
         Side ours = side("measured", measured, batchBytes);
         Side theirs = side("reference", reference, batchBytes);
@@ -89,8 +89,8 @@ public final class DeliveryCommand implements Callable<Integer> {
                 .figures();
     }
 
-    private Side side(String name, OwnServer server, int batchBytes) {
-        Backlog backlog = new Backlog(
+    private Side side(String name, RestartableServer server, int batchBytes) {
+        PrefilledTopic backlog = new PrefilledTopic(
                 ProducerConfig.builder("bench-" + batchBytes)
                         .batchBytesMax(batchBytes)
                         .build(),

@@ -2,7 +2,7 @@ package io.mq.bench.delivery;
 
 import io.mq.bench.compare.Comparison;
 import io.mq.bench.compare.Comparison.Side;
-import io.mq.bench.delivery.Backlog.Selection;
+import io.mq.bench.delivery.PrefilledTopic.Selection;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.server.ServerMixin;
@@ -51,7 +51,7 @@ public final class FiltersCommand implements Callable<Integer> {
         figures.put("workload", "filters");
         try (Target target = server.open()) {
             String topic = "filters-" + Long.toUnsignedString(System.nanoTime(), Character.MAX_RADIX);
-            Backlog backlog = new Backlog(
+            PrefilledTopic backlog = new PrefilledTopic(
                     ProducerConfig.builder(topic).build(),
                     number -> target.endpoint().client());
             backlog.publish(
@@ -66,7 +66,7 @@ public final class FiltersCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Object> compare(Backlog backlog, Selection selection) throws IOException, InterruptedException {
+    private Map<String, Object> compare(PrefilledTopic backlog, Selection selection) throws IOException, InterruptedException {
         Side filtered = new Side(selection.filter(), () -> backlog.deliver(1, selection));
         Side unfiltered = new Side("no filter", () -> backlog.deliver(1));
         return new Comparison(filtered, unfiltered, output.progress(System.out))

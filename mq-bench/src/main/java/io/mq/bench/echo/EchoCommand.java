@@ -101,7 +101,7 @@ abstract class EchoCommand implements Callable<Integer> {
     private void report(Medians medians, Map<String, Object> memory) {
         Map<String, Object> figures = new LinkedHashMap<>();
         // In human-readable output, the progress lines have already shown the medians.
-        if (!output.isForPeople()) {
+        if (!output.isHumanReadable()) {
             figures.put("workload", name);
             figures.put("bytes", (long) bytes);
             figures.put("in_flight", (long) inFlight);

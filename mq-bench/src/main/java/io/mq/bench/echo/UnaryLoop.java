@@ -30,10 +30,10 @@ final class UnaryLoop<Q, A> extends ClosedLoop {
     }
 
     private void next() {
-        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, new Answer());
+        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, new ResponseObserver());
     }
 
-    private final class Answer implements StreamObserver<A> {
+    private final class ResponseObserver implements StreamObserver<A> {
 
         @Override
         public void onNext(A answer) {

@@ -122,7 +122,7 @@ public final class ClustersCommand implements Callable<Integer> {
     }
 
     private static double p99(DeliveringCluster cluster) throws IOException, InterruptedException {
-        try (Flow flow = new Flow(cluster.client(0))) {
+        try (FixedRateTraffic flow = new FixedRateTraffic(cluster.client(0))) {
             flow.run(WARM_UP);
             List<Double> delays =
                     flow.run(FLOW).stream().flatMap(List::stream).sorted().toList();
@@ -134,7 +134,7 @@ public final class ClustersCommand implements Callable<Integer> {
     private DoubleSummaryStatistics gaps(DeliveringCluster cluster) throws Exception {
         Node killed;
         List<Double> gaps;
-        try (Flow flow = new Flow(cluster.client(0))) {
+        try (FixedRateTraffic flow = new FixedRateTraffic(cluster.client(0))) {
             flow.run(FLOW);
             killed = cluster.killLeader();
             gaps = flow.run(FLOW).stream().map(Collections::max).toList();

@@ -1,6 +1,6 @@
 package io.mq.bench.groups;
 
-import io.mq.bench.delivery.Backlog;
+import io.mq.bench.delivery.PrefilledTopic;
 import io.mq.bench.server.Directories;
 import io.mq.bench.server.MetricsPage;
 import io.mq.client.MqClient;
@@ -26,7 +26,7 @@ final class DeliveringCluster implements Closeable {
 
     static final String TOPIC = "bench-groups";
     private static final int NODES = 3;
-    static final int PARTITIONS = Backlog.PARTITIONS;
+    static final int PARTITIONS = PrefilledTopic.PARTITIONS;
 
     /** The startup timeout. Two clusters have six application servers, which take minutes to start on two cores. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
@@ -37,7 +37,7 @@ final class DeliveringCluster implements Closeable {
     /** Each node's counters at the end of the warm-up. Empty until then. */
     private List<Work> before = List.of();
 
-    private final Backlog backlog = new Backlog(ProducerConfig.builder(TOPIC).build(), this::client);
+    private final PrefilledTopic backlog = new PrefilledTopic(ProducerConfig.builder(TOPIC).build(), this::client);
     private boolean isWarm;
 
     /** The messages and bytes that a node has delivered, and its total CPU time for all activity. */

@@ -40,7 +40,7 @@ public final class MembersCommand implements Callable<Integer> {
 
     private static final int ASKED_AT_ONCE = 100;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Option(
             names = "--groups",
@@ -124,8 +124,8 @@ public final class MembersCommand implements Callable<Integer> {
                 .mapToObj(MembersCommand::name)
                 .collect(Collectors.toCollection(ArrayDeque::new));
         while (!unsettled.isEmpty()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new TimeoutException("%d groups are still rebalancing after %s".formatted(unsettled.size(), PATIENCE));
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new TimeoutException("%d groups are still rebalancing after %s".formatted(unsettled.size(), TIMEOUT));
             }
             Map<String, CompletableFuture<Boolean>> looks = Stream.generate(unsettled::poll)
                     .limit(Math.min(ASKED_AT_ONCE, unsettled.size()))

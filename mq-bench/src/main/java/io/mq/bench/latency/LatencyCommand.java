@@ -68,7 +68,7 @@ public final class LatencyCommand implements Callable<Integer> {
 
     private void report(Latencies latencies, Map<String, Object> memory) {
         Map<String, Object> figures = new LinkedHashMap<>();
-        if (output.isForPeople()) {
+        if (output.isHumanReadable()) {
             System.out.printf("%d messages/s of %d bytes, ms from the moment each was due%n", rate, bytes);
             System.out.println("                  p50      p99    p99.9      max");
             System.out.println("acknowledged" + row(latencies.acknowledged()));

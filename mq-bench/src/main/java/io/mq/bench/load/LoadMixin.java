@@ -60,6 +60,6 @@ public final class LoadMixin {
     int warmUpSeconds;
 
     LoadShape shape() {
-        return new LoadShape(bytes, partitions, LoadShape.Spread.IN_TURN, codec);
+        return new LoadShape(bytes, partitions, LoadShape.Spread.ROUND_ROBIN, codec);
     }
 }

@@ -16,7 +16,7 @@ public record LoadShape(int bytes, int partitions, Spread spread, Compression co
         /**
          * Round-robin per message, so that the batches of all partitions fill concurrently, as they do with many keys.
          */
-        IN_TURN,
+        ROUND_ROBIN,
 
         /** The client library chooses the partition, as it does for any message without a key. */
         KEYLESS

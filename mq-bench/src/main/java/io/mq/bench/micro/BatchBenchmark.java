@@ -61,7 +61,7 @@ public class BatchBenchmark {
     @Benchmark
     public RecordBatch parseAndCheck() throws IOException {
         RecordBatch parsed = BatchParser.parse(new ProtoInput(new ByteArrayInputStream(message), message.length));
-        parsed.requireSound(BYTES_MAX, BYTES_MAX);
+        parsed.requireValid(BYTES_MAX, BYTES_MAX);
         return parsed;
     }
 
@@ -69,7 +69,7 @@ public class BatchBenchmark {
     @Benchmark
     public RecordBatch parseCheckAndRestore() throws IOException {
         RecordBatch parsed = parseAndCheck();
-        parsed.requireSoundRestored(BYTES_MAX, buffers);
+        parsed.requireValidDecompressed(BYTES_MAX, buffers);
         return parsed;
     }
 

@@ -64,15 +64,15 @@ public class DeliveryBenchmark {
 
     @Benchmark
     public void batches() throws InterruptedException {
-        deliver(new TakingBatches());
+        deliver(new DiscardingBatches());
     }
 
     @Benchmark
     public void messages() throws InterruptedException {
-        deliver(new TakingMessages());
+        deliver(new DiscardingMessages());
     }
 
-    private void deliver(Taking subscriber) throws InterruptedException {
+    private void deliver(DiscardingSubscriber subscriber) throws InterruptedException {
         Subscription subscription = broker.consumers()
                 .subscribe(
                         new SubscribeRequest(TOPIC, "", "", "", OptionalInt.empty(), StartPosition.EARLIEST),
@@ -81,11 +81,11 @@ public class DeliveryBenchmark {
         subscription.cancel();
     }
 
-    private interface Taking extends Subscriber {
+    private interface DiscardingSubscriber extends Subscriber {
         CountDownLatch done();
     }
 
-    private static final class TakingBatches implements Taking {
+    private static final class DiscardingBatches implements DiscardingSubscriber {
 
         private final CountDownLatch done = new CountDownLatch(1);
 
@@ -124,7 +124,7 @@ public class DeliveryBenchmark {
         }
     }
 
-    private static final class TakingMessages implements Taking, MessageSubscriber {
+    private static final class DiscardingMessages implements DiscardingSubscriber, MessageSubscriber {
 
         private final CountDownLatch done = new CountDownLatch(1);
 

@@ -22,7 +22,7 @@ final class DamagedFrames extends PacedNeighbour {
 
     DamagedFrames(Endpoint server) {
         super(server, TOPIC, PER_SECOND);
-        stream = calls().publishStream(new Ignored<PublishStreamResponse>());
+        stream = calls().publishStream(new IgnoringObserver<PublishStreamResponse>());
         stream.onNext(PublishStreamRequest.newBuilder()
                 .setInit(PublishStreamInit.newBuilder().setTopic(TOPIC))
                 .build());

@@ -27,7 +27,7 @@ final class EndlessCredit extends PacedNeighbour {
 
     @Override
     void act() {
-        StreamObserver<ConsumeRequest> stream = calls.consume(new Ignored<ConsumeResponse>());
+        StreamObserver<ConsumeRequest> stream = calls.consume(new IgnoringObserver<ConsumeResponse>());
         stream.onNext(ConsumeRequest.newBuilder()
                 .setInit(ConsumeInit.newBuilder().addTopics(TOPIC))
                 .build());

@@ -56,12 +56,12 @@ final class NeighbourProcess implements Closeable {
     }
 
     void begin() throws IOException {
-        process.tell(NeighbourCommand.BEGIN);
+        process.sendLine(NeighbourCommand.BEGIN);
     }
 
     /** Stops the process and returns the number of misbehaving actions. */
     long end() throws IOException {
-        process.tell(NeighbourCommand.END);
+        process.sendLine(NeighbourCommand.END);
         long acts = Long.parseLong(await(NeighbourCommand.ACTS));
         process.awaitSuccess();
         return acts;

@@ -22,7 +22,7 @@ final class Resets extends PacedNeighbour {
 
     @Override
     void act() {
-        StreamObserver<PublishStreamRequest> stream = calls.publishStream(new Ignored<PublishStreamResponse>());
+        StreamObserver<PublishStreamRequest> stream = calls.publishStream(new IgnoringObserver<PublishStreamResponse>());
         ((ClientCallStreamObserver<PublishStreamRequest>) stream).cancel("cancelled deliberately by the benchmark", null);
     }
 }

@@ -26,7 +26,7 @@ final class WrongPasswords extends PacedNeighbour {
      */
     private static final int OPEN_MAX = 5_000;
 
-    private final Semaphore room = new Semaphore(OPEN_MAX);
+    private final Semaphore permits = new Semaphore(OPEN_MAX);
     private final AtomicLong guesses = new AtomicLong();
 
     WrongPasswords(Endpoint server) {
@@ -40,17 +40,17 @@ final class WrongPasswords extends PacedNeighbour {
 
     @Override
     void act() {
-        if (!room.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             return;
         }
         byte[] guess = ("admin:guess-" + guesses.incrementAndGet()).getBytes(StandardCharsets.UTF_8);
         Metadata headers = new Metadata();
         headers.put(AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(guess));
         calls().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .publish(PublishRequest.newBuilder().setTopic(TOPIC).build(), new Ignored<>() {
+                .publish(PublishRequest.newBuilder().setTopic(TOPIC).build(), new IgnoringObserver<>() {
                     @Override
                     public void onError(Throwable refusal) {
-                        room.release();
+                        permits.release();
                     }
                 });
     }

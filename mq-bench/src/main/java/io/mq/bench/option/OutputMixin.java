@@ -19,13 +19,13 @@ public final class OutputMixin {
     @Option(names = "--csv", description = "Print CSV: a header line and a line of values.")
     private boolean isCsvWanted;
 
-    public boolean isForPeople() {
+    public boolean isHumanReadable() {
         return !isJsonWanted && !isCsvWanted;
     }
 
     /** Returns a consumer for progress lines. It discards them if the output is JSON or CSV. */
     public Consumer<String> progress(PrintStream out) {
-        return isForPeople() ? out::println : line -> {};
+        return isHumanReadable() ? out::println : line -> {};
     }
 
     /**

@@ -2,7 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Peer;
-import io.mq.bench.peers.workload.Effort;
+import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -49,11 +49,11 @@ final class PeerLoadCommand implements Callable<Integer> {
                 ? Peers.MQ
                 : Peers.find(broker, tuning.peers()).orElseThrow();
         try (BrokerClient client = peer.connect(addresses)) {
-            Effort effort = Effort.of(isQuick, addresses.size());
-            Workload.warmUp(client, effort);
+            MeasurementBudget budget = MeasurementBudget.of(isQuick, addresses.size());
+            Workload.warmUp(client, budget);
             for (Workload workload : workloads) {
                 System.out.println(STARTED + " " + workload.label());
-                List<Double> figures = workload.run(client, effort);
+                List<Double> figures = workload.run(client, budget);
                 System.out.println(MEASURED + " " + workload.label() + " "
                         + figures.stream().map(String::valueOf).collect(Collectors.joining(" ")));
             }

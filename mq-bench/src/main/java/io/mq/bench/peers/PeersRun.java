@@ -1,6 +1,6 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.workload.Workload;
@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 final class PeersRun {
 
     private final RunPlan plan;
-    private final Leftovers leftovers;
+    private final CleanupStack cleanup;
     private final Progress progress;
     private final Results results = new Results();
 
-    PeersRun(RunPlan plan, Leftovers leftovers, Progress progress) {
+    PeersRun(RunPlan plan, CleanupStack cleanup, Progress progress) {
         this.plan = plan;
-        this.leftovers = leftovers;
+        this.cleanup = cleanup;
         this.progress = progress;
     }
 
@@ -37,11 +37,11 @@ final class PeersRun {
     private void turn(String title, Peer broker) throws IOException {
         progress.show(title + ": starting");
         Path directory =
-                leftovers.own(() -> TurnDirectory.create(plan.directory())).path();
-        RunningBroker running = broker.start(directory, plan.topology(), leftovers);
+                cleanup.own(() -> BrokerRunDirectory.create(plan.directory())).path();
+        RunningBroker running = broker.start(directory, plan.topology(), cleanup);
         BrokerMemory memory = BrokerMemory.of(running.pids());
         progress.show(title + ": warming up");
-        LoadProcess load = leftovers.own(() -> LoadProcess.launch(broker, running.addresses(), plan));
+        LoadProcess load = cleanup.own(() -> LoadProcess.launch(broker, running.addresses(), plan));
         Consumer<Workload> started = workload -> {
             memory.resetPeak();
             progress.show(title + ": " + workload.label());
@@ -52,7 +52,7 @@ final class PeersRun {
             progress.measured(title, workload, figures);
         });
         progress.show(title + ": stopping");
-        leftovers.release();
+        cleanup.release();
         progress.clear();
     }
 }

@@ -2,7 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
-import io.mq.bench.peers.workload.Effort;
+import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,7 @@ record RunPlan(
         return workloads.stream().anyMatch(Workload::isOfQueue);
     }
 
-    Effort effort() {
-        return Effort.of(isQuick, topology.nodes());
+    MeasurementBudget effort() {
+        return MeasurementBudget.of(isQuick, topology.nodes());
     }
 }

@@ -2,7 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
-import io.mq.bench.peers.workload.Effort;
+import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -74,14 +74,14 @@ final class SettingsReport {
     }
 
     private static String runs(RunPlan plan) {
-        Effort effort = plan.effort();
+        MeasurementBudget budget = plan.effort();
         return "%d; after a start and %d s of warm-up each workload %d s after %d s of its own; consumers read %,d messages of 100 B and %,d of 1 KiB, again and again"
                 .formatted(
                         plan.runs(),
-                        effort.firstWarmUp().toSeconds(),
-                        effort.measured().toSeconds(),
-                        effort.warmUp().toSeconds(),
-                        effort.storedMessages(100),
-                        effort.storedMessages(1024));
+                        budget.firstWarmUp().toSeconds(),
+                        budget.measured().toSeconds(),
+                        budget.warmUp().toSeconds(),
+                        budget.storedMessages(100),
+                        budget.storedMessages(1024));
     }
 }

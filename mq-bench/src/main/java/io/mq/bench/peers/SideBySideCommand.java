@@ -1,6 +1,6 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.chart.PeersChart;
@@ -73,8 +73,8 @@ abstract class SideBySideCommand implements Callable<Integer> {
         RunPlan plan = new RunPlan(
                 runs(isQuick), brokers, topology, workloads(topology), isQuick, tuning.arguments(), existing);
         SettingsReport.print(plan, comments);
-        try (Leftovers leftovers = Leftovers.untilExit()) {
-            Results results = results(plan, leftovers);
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            Results results = results(plan, cleanup);
             String lines = JsonLines.of(results, brokers, topology);
             System.out.print(isJsonWanted ? lines : ResultTable.of(results, brokers));
             if (chart != null) {
@@ -84,13 +84,13 @@ abstract class SideBySideCommand implements Callable<Integer> {
         }
     }
 
-    private Results results(RunPlan plan, Leftovers leftovers) throws IOException {
+    private Results results(RunPlan plan, CleanupStack cleanup) throws IOException {
         Progress progress = new Progress(isJsonWanted);
         try {
-            return new PeersRun(plan, leftovers, progress).run();
+            return new PeersRun(plan, cleanup, progress).run();
         } catch (IOException e) {
             progress.clear();
-            if (leftovers.isOver()) {
+            if (cleanup.isOver()) {
                 // After Ctrl-C, the exception only means that the child processes were killed, so do not report it.
                 // System.exit blocks until the cleanup hook has finished.
                 System.exit(1);

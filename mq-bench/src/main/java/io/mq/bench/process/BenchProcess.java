@@ -70,7 +70,7 @@ public final class BenchProcess implements Closeable {
      *
      * @throws IOException if the process has exited; the message includes its error output
      */
-    public void tell(String line) throws IOException {
+    public void sendLine(String line) throws IOException {
         try {
             in.write(line);
             in.newLine();

@@ -105,7 +105,7 @@ public final class ScaleCommand implements Callable<Integer> {
             // Measure memory first. After a load the server frees memory gradually, which would distort the result.
             Map<String, Object> memory = memoryOfSubscriptions(target);
             figures.put("keyless", ofPartitions(target, Spread.KEYLESS, "without keys"));
-            figures.put("partitions", ofPartitions(target, Spread.IN_TURN, "in turn"));
+            figures.put("partitions", ofPartitions(target, Spread.ROUND_ROBIN, "in turn"));
             Map<String, Object> ofSubscriptions = ofSubscriptions(target);
             ofSubscriptions.putAll(memory);
             figures.put("subscriptions", ofSubscriptions);
@@ -147,7 +147,7 @@ public final class ScaleCommand implements Callable<Integer> {
     }
 
     private Rate beside(Target target, int idle) {
-        Rate publishing = publishing(target, 1, Spread.IN_TURN);
+        Rate publishing = publishing(target, 1, Spread.ROUND_ROBIN);
         return () -> {
             try (IdleSubscriptions open = subscribe(target, idle)) {
                 double rate = publishing.perSecond();
@@ -177,9 +177,9 @@ public final class ScaleCommand implements Callable<Integer> {
             return Map.of();
         }
         try (IdleSubscriptions one = subscribe(target, 1)) {
-            Optional<Footprint> before = memory.get().afterCollection();
+            Optional<Footprint> before = memory.get().afterGc();
             try (IdleSubscriptions others = subscribe(target, subscriptions - 1)) {
-                Optional<Footprint> after = memory.get().afterCollection();
+                Optional<Footprint> after = memory.get().afterGc();
                 one.requireOpen();
                 others.requireOpen();
                 return before.isPresent() && after.isPresent()

@@ -118,7 +118,7 @@ public final class SecurityCommand implements Callable<Integer> {
     private PublishRate publishing(Target target) {
         return new PublishRate(
                 target.endpoint(),
-                LoadShape.of(bytes, 1, Spread.IN_TURN),
+                LoadShape.of(bytes, 1, Spread.ROUND_ROBIN),
                 Duration.ofSeconds(warmUpSeconds),
                 Duration.ofSeconds(seconds));
     }

@@ -27,6 +27,6 @@ public record Endpoint(String address, Login login) {
 
     /** Creates an mq client with default settings. */
     public MqClient client() {
-        return login.enter(MqClient.forTarget(address)).build();
+        return login.applyTo(MqClient.forTarget(address)).build();
     }
 }

@@ -51,7 +51,7 @@ public final class ServerMemory {
      * Runs full GCs in the server and returns its memory use. Returns empty without a JDK, or if the operating system
      * does not report resident memory.
      */
-    public Optional<Footprint> afterCollection() throws IOException {
+    public Optional<Footprint> afterGc() throws IOException {
         Optional<Jcmd> jcmd = Jcmd.find();
         if (jcmd.isEmpty()) {
             return Optional.empty();

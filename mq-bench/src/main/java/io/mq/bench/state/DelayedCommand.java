@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.peers.broker.Window;
-import io.mq.bench.peers.mq.WindowAnswer;
+import io.mq.bench.peers.mq.WindowReleasingObserver;
 import io.mq.bench.server.Endpoint;
 import io.mq.bench.wire.SingleMessage;
 import io.mq.client.Admin;
@@ -61,7 +61,7 @@ public final class DelayedCommand extends StateCommand {
             for (int left = count; left > 0; left -= batch) {
                 window.enter();
                 stored.check();
-                stub.publishBatch(request(Math.min(left, batch), random), new WindowAnswer<>(window));
+                stub.publishBatch(request(Math.min(left, batch), random), new WindowReleasingObserver<>(window));
                 calls++;
             }
             stored.await(calls, PATIENCE);

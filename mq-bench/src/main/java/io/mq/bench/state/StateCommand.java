@@ -4,7 +4,7 @@ import io.mq.bench.compare.Median;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.server.Endpoint;
-import io.mq.bench.server.OwnServer;
+import io.mq.bench.server.RestartableServer;
 import io.mq.client.MqClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,7 +71,7 @@ abstract class StateCommand implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("workload", spec.name());
         figures.put("messages", (long) count);
-        try (OwnServer server = OwnServer.start(Optional.empty())) {
+        try (RestartableServer server = RestartableServer.start(Optional.empty())) {
             figures.put("empty", empty(server));
             figures.put("filled", filled(server, count));
             figures.put("restart_s", server.restart());
@@ -81,19 +81,19 @@ abstract class StateCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static Map<String, Object> empty(OwnServer server) throws IOException {
+    private static Map<String, Object> empty(RestartableServer server) throws IOException {
         Map<String, Object> figures = new LinkedHashMap<>();
         // Use a restart as the baseline. A first start does extra work and would make the later restart look fast.
         figures.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();
         }
-        figures.put("heap_bytes", server.heapBytesAfterCollection());
+        figures.put("heap_bytes", server.heapBytesAfterGc());
         figures.put("disk_bytes", server.diskBytes());
         return figures;
     }
 
-    private Map<String, Object> filled(OwnServer server, int count) throws IOException, InterruptedException {
+    private Map<String, Object> filled(RestartableServer server, int count) throws IOException, InterruptedException {
         Map<String, Object> figures = new LinkedHashMap<>();
         long start = System.nanoTime();
         fill(server.endpoint(), count);
@@ -106,7 +106,7 @@ abstract class StateCommand implements Callable<Integer> {
         return figures;
     }
 
-    private Map<String, Object> counted(OwnServer server, int count) throws IOException {
+    private Map<String, Object> counted(RestartableServer server, int count) throws IOException {
         Map<String, Object> figures = new TreeMap<>();
         List<Double> millis = new ArrayList<>();
         try (MqClient client = server.endpoint().client()) {
@@ -120,7 +120,7 @@ abstract class StateCommand implements Callable<Integer> {
         }
         figures.put("count_ms_first", millis.get(0));
         figures.put("count_ms_median", Median.of(millis));
-        figures.put("heap_bytes", server.heapBytesAfterCollection());
+        figures.put("heap_bytes", server.heapBytesAfterGc());
         return figures;
     }
 }

@@ -27,7 +27,7 @@ class StreamCommandTest {
 
         byte[] batch = request.getFrame().getBatch().toByteArray();
         RecordBatch parsed = BatchParser.parse(new ProtoInput(new ByteArrayInputStream(batch), batch.length));
-        parsed.requireSound(BYTES_MAX, BYTES_MAX);
+        parsed.requireValid(BYTES_MAX, BYTES_MAX);
         List<ByteString> payloads = new ArrayList<>();
         for (ByteBuffer message : parsed.records()) {
             payloads.add(ByteString.copyFrom(RecordCodec.payload(message)));

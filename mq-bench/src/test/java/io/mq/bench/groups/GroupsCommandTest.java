@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class GroupsCommandTest {
 
     @Test
-    void tellsEachNodesShareAndWhatAMessageCostsIt() {
+    void reportsShareAndCostPerNode() {
         assertThat(GroupsCommand.nodes(List.of(new Work(1000, 75, 2_000_000), new Work(0, 25, 0))))
                 .containsEntry("n1_share", 0.75)
                 .containsEntry("n1_cpu_us_per_message", 2.0)

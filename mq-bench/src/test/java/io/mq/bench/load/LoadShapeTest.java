@@ -18,7 +18,7 @@ class LoadShapeTest {
 
     @Test
     void messagesInTurnNameTheNextPartition() {
-        assertThat(partitionsOfFourMessages(Spread.IN_TURN).map(OptionalInt::getAsInt))
+        assertThat(partitionsOfFourMessages(Spread.ROUND_ROBIN).map(OptionalInt::getAsInt))
                 .containsExactly(0, 1, 2, 0);
     }
 

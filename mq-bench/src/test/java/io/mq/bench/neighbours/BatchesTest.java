@@ -17,11 +17,11 @@ class BatchesTest {
 
     private static void require(RecordBatch batch) throws IOException {
         BatchParser.parse(new ProtoInput(batch.toByteString().newInput(), batch.getSerializedSize()))
-                .requireSound(BYTES_MAX, BYTES_MAX);
+                .requireValid(BYTES_MAX, BYTES_MAX);
     }
 
     @Test
-    void soundBatchIsSound() {
+    void validBatchPassesValidation() {
         assertThatCode(() -> require(Batches.sound(100))).doesNotThrowAnyException();
     }
 

@@ -22,7 +22,7 @@ class EffectTableTest {
     }
 
     @Test
-    void slowestHundredthIsComparedWithThatOfNoNeighbour() {
+    void p99IsComparedWithTheBaseline() {
         assertThat(EFFECTS.get(1).p99Ratio(EFFECTS.get(0))).isBetween(1.99, 2.01);
         assertThat(EFFECTS.get(0).p99Ratio(EFFECTS.get(0))).isEqualTo(1);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class NeighbourCommandTest {
 
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private final Counting neighbour = new Counting();
 
     /** A fake neighbour that counts one action when it starts. */
@@ -37,9 +37,9 @@ class NeighbourCommandTest {
     private String obey(String told) throws IOException {
         NeighbourCommand.obey(
                 new BufferedReader(new StringReader(told)),
-                new PrintStream(said, true, StandardCharsets.UTF_8),
+                new PrintStream(received, true, StandardCharsets.UTF_8),
                 neighbour);
-        return said.toString(StandardCharsets.UTF_8);
+        return received.toString(StandardCharsets.UTF_8);
     }
 
     @Test

@@ -56,7 +56,7 @@ class OutputMixinTest {
     }
 
     @Test
-    void figuresWithinFiguresAreAnObjectOrNamesWithAPoint() {
+    void nestedResultsBecomeObjectsOrDottedNames() {
         figures.clear();
         figures.put("ack_ms", Map.of("p50", 0.5));
         figures.put("count", 3L);
@@ -66,10 +66,10 @@ class OutputMixinTest {
     }
 
     @Test
-    void onlyPeopleAreToldHowARunGoesOn() {
-        assertThat(parsed().isForPeople()).isTrue();
-        assertThat(parsed("--json").isForPeople()).isFalse();
-        assertThat(parsed("--csv").isForPeople()).isFalse();
+    void onlyTableOutputShowsProgress() {
+        assertThat(parsed().isHumanReadable()).isTrue();
+        assertThat(parsed("--json").isHumanReadable()).isFalse();
+        assertThat(parsed("--csv").isHumanReadable()).isFalse();
     }
 
     private static OutputMixin parsed(String... options) {

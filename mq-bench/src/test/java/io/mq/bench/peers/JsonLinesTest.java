@@ -55,7 +55,7 @@ class JsonLinesTest {
     }
 
     @Test
-    void aClusterIsToldByItsNodesAndWhatItsAcknowledgementsStandFor() {
+    void clusterLineHasNodeCountAndDurability() {
         results.add(Workload.PUBLISH_1KIB, "mq", List.of(60.0));
         results.add(Workload.PUBLISH_1KIB, "kafka", List.of(40.0));
 

@@ -50,7 +50,7 @@ class TuningTest {
     }
 
     @Test
-    void theProcessWithTheClientsIsToldTheSame() {
+    void clientProcessGetsTheSameOptions() {
         Tuning tuning = parsed(OPTIONS);
 
         Tuning told = parsed(tuning.arguments().toArray(String[]::new));

@@ -43,9 +43,9 @@ class BenchProcessTest {
         try (BenchProcess parrot = launch()) {
             assertThat(parrot.nextLine())
                     .hasValueSatisfying(line -> assertThat(line).matches("hello (29|3\\d)"));
-            parrot.tell("polly");
+            parrot.sendLine("polly");
             assertThat(parrot.nextLine()).hasValue("polly");
-            parrot.tell("end");
+            parrot.sendLine("end");
             assertThat(parrot.nextLine()).isEmpty();
             assertThatCode(parrot::awaitSuccess).doesNotThrowAnyException();
         }
@@ -66,6 +66,6 @@ class BenchProcessTest {
     void closingEndsIt() throws IOException {
         BenchProcess parrot = launch();
         parrot.close();
-        assertThatThrownBy(() -> parrot.tell("polly")).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> parrot.sendLine("polly")).isInstanceOf(IOException.class);
     }
 }

@@ -19,7 +19,7 @@ class ScaleCommandTest {
     }
 
     @Test
-    void lessMemoryThanBeforeIsToldAsItIs() {
+    void memoryDecreaseIsReported() {
         assertThat(ScaleCommand.each(new Footprint(1000, 2000), new Footprint(900, 1000), 100))
                 .containsEntry("heap_bytes_each", -1L)
                 .containsEntry("rss_bytes_each", -10L);

@@ -38,7 +38,7 @@ class ResidentMemoryTest {
     }
 
     @Test
-    void whatTheSystemDoesNotTellIsAbsent() throws IOException {
+    void unavailableValuesAreEmpty() throws IOException {
         assertThat(new ResidentMemory(proc.resolve("gone")).peakBytes()).isEmpty();
 
         Files.writeString(proc.resolve("status"), "Name:\tkthread\n");
@@ -46,7 +46,7 @@ class ResidentMemoryTest {
     }
 
     @Test
-    void theKernelIsToldToForgetThePeak() throws IOException {
+    void peakIsReset() throws IOException {
         Path command = Files.createFile(proc.resolve("clear_refs"));
 
         new ResidentMemory(proc).resetPeak();
@@ -55,7 +55,7 @@ class ResidentMemoryTest {
     }
 
     @Test
-    void aPeakThatCannotBeResetIsStillTold() throws IOException {
+    void peakIsReportedEvenIfResetFails() throws IOException {
         Files.writeString(proc.resolve("status"), "VmHWM:\t 420000 kB\n");
         Files.createDirectory(proc.resolve("clear_refs"));
         ResidentMemory memory = new ResidentMemory(proc);

@@ -22,7 +22,7 @@ class ServerAddressTest {
     }
 
     @Test
-    void whereNobodyListensIsTold() throws IOException {
+    void closedPortIsReported() throws IOException {
         String address = "127.0.0.1:" + Ports.free();
 
         assertThatIOException()
@@ -32,7 +32,7 @@ class ServerAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "localhost:", "localhost:http", "localhost:99999", ""})
-    void whatIsNoAddressIsTold(String address) {
+    void invalidAddressIsReported(String address) {
         assertThatIOException()
                 .isThrownBy(() -> ServerAddress.requireListening(address))
                 .withMessageStartingWith("--server " + address + " is not a valid address; expected HOST:PORT");

@@ -2,14 +2,14 @@ package io.mq.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.cli.message.Received;
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.Sink;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Lines;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.PrivateFiles;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,9 +44,9 @@ public final class BackupFile {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path path;
-    private final Stop stop;
+    private final StopRequest stop;
 
-    public BackupFile(Path path, Stop stop) {
+    public BackupFile(Path path, StopRequest stop) {
         this.path = path;
         this.stop = stop;
     }
@@ -72,7 +72,7 @@ public final class BackupFile {
         } catch (IOException e) {
             throw ExitException.failed(path + " cannot be written", e);
         } catch (ExitException e) {
-            throw e.leaving("nothing was saved");
+            throw e.withOutcome("nothing was saved");
         }
     }
 
@@ -89,7 +89,7 @@ public final class BackupFile {
         return read((message, line) -> {});
     }
 
-    Json read(ObjLongConsumer<Received> action) {
+    Json read(ObjLongConsumer<CliMessage> action) {
         try (InputStream file = Files.newInputStream(path);
                 InputStream in = new GZIPInputStream(file, BUFFER_BYTES)) {
             Lines lines = new Lines(Channels.newChannel(in), "the backup " + path, stop);
@@ -100,7 +100,7 @@ public final class BackupFile {
                 throw ExitException.failed(path + " was created by a newer version of mq; restore it with that version");
             }
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                Received message = json(line)
+                CliMessage message = json(line)
                         .flatMap(BackupFile::message)
                         .orElseThrow(() -> ExitException.failed(
                                 "the backup %s is damaged at line %s".formatted(path, lines.number())));
@@ -116,9 +116,9 @@ public final class BackupFile {
         return Optional.ofNullable(line).flatMap(PlainText::decode).flatMap(Json::parse);
     }
 
-    private static Optional<Received> message(Json line) {
+    private static Optional<CliMessage> message(Json line) {
         try {
-            return Optional.of(Received.of(
+            return Optional.of(CliMessage.of(
                     line.text("topic"),
                     line.with("encoding", line.find("encoding").orElse("utf8"))));
         } catch (IllegalArgumentException | DateTimeParseException e) {

@@ -1,6 +1,6 @@
 package io.mq.cli.backup;
 
-import io.mq.cli.message.Draft;
+import io.mq.cli.message.InputMessage;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
@@ -79,7 +79,7 @@ public final class Backups {
                     name,
                     shell.stop(),
                     publisher -> file.read((message, line) -> {
-                        publisher.send(new Draft(message.content(), Optional.of(message.partition())), line);
+                        publisher.send(new InputMessage(message.content(), Optional.of(message.partition())), line);
                         groups.count(message.place());
                         progress.show(line - 1, line - 1, total);
                     }));
@@ -87,7 +87,7 @@ public final class Backups {
             // Apply the topic settings last, because older messages may exceed the current size limit.
             rest.send("PATCH", topic, Json.of("config", head.object("config")));
         } catch (ExitException e) {
-            throw e.leaving(undo(topic, name));
+            throw e.withOutcome(undo(topic, name));
         }
     }
 

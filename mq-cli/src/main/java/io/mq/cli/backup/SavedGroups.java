@@ -1,6 +1,6 @@
 package io.mq.cli.backup;
 
-import io.mq.cli.message.Place;
+import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
@@ -73,7 +73,7 @@ final class SavedGroups {
                 .toList();
     }
 
-    void count(Place saved) {
+    void count(PartitionAndOffset saved) {
         for (Bookmark bookmark : byPartition.getOrDefault(saved.partition(), List.of())) {
             if (saved.offset() < bookmark.savedOffset) {
                 bookmark.restoredOffset++;
@@ -97,7 +97,7 @@ final class SavedGroups {
                 rest.send(
                         "POST",
                         Route.of("groups", bookmark.group, "seek"),
-                        new Place(partition, bookmark.restoredOffset).toJson().with("topic", topic));
+                        new PartitionAndOffset(partition, bookmark.restoredOffset).toJson().with("topic", topic));
             }
         });
     }

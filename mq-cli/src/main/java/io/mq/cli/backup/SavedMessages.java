@@ -1,17 +1,17 @@
 package io.mq.cli.backup;
 
 import io.mq.cli.message.LogReader;
-import io.mq.cli.message.Reading;
-import io.mq.cli.message.Received;
+import io.mq.cli.message.ReadSpec;
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.Sink;
-import io.mq.cli.node.DamageException;
-import io.mq.cli.node.DamageException.Offsets;
+import io.mq.cli.node.CorruptReadException;
+import io.mq.cli.node.CorruptReadException.Offsets;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Progress;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class SavedMessages {
         }
     }
 
-    void readInto(Sink file, Stop stop) {
+    void readInto(Sink file, StopRequest stop) {
         // Read a partition's kept messages only after its first log message has arrived. Until then, retention may
         // still advance the start of the log.
         Sink log = message -> {
@@ -67,8 +67,8 @@ final class SavedMessages {
             nextOffsets.put(message.partition(), message.offset() + 1);
         };
         try {
-            new LogReader(Reading.whole(topic.text("name")), log, stop).read(rest, topic);
-        } catch (DamageException e) {
+            new LogReader(ReadSpec.whole(topic.text("name")), log, stop).read(rest, topic);
+        } catch (CorruptReadException e) {
             // Corruption ends a gRPC stream. Fall back to REST fetches, which report the corrupt offsets and can resume
             // after them.
             for (Json partition : topic.objects("partitions")) {
@@ -84,21 +84,21 @@ final class SavedMessages {
         return Route.of("topics", topic.text("name"), "partitions", partition, "messages");
     }
 
-    private void readKept(int partition, long toExclusive, Sink file, Stop stop) {
+    private void readKept(int partition, long toExclusive, Sink file, StopRequest stop) {
         fetch(messagesOf(partition).below("kept"), partition, 0L, toExclusive, message -> save(message, file), stop);
     }
 
     /** @param fromInclusive the first offset to read, or null to start at the oldest message */
-    private void fetch(Route route, int partition, Long fromInclusive, long toExclusive, Sink sink, Stop stop) {
+    private void fetch(Route route, int partition, Long fromInclusive, long toExclusive, Sink sink, StopRequest stop) {
         for (Long next = fromInclusive; next == null || next < toExclusive; ) {
             stop.check();
             try {
-                List<Received> page = rest.get(route.with("offset", next)).objects("messages").stream()
-                        .map(message -> Received.of(topic.text("name"), message.with("partition", partition)))
+                List<CliMessage> page = rest.get(route.with("offset", next)).objects("messages").stream()
+                        .map(message -> CliMessage.of(topic.text("name"), message.with("partition", partition)))
                         .toList();
                 page.stream().filter(message -> message.offset() < toExclusive).forEach(sink::accept);
                 next = page.isEmpty() ? toExclusive : page.get(page.size() - 1).offset() + 1;
-            } catch (DamageException e) {
+            } catch (CorruptReadException e) {
                 Offsets damaged = e.offsets().orElseThrow(() -> ExitException.failed(e.getMessage()));
                 next = damaged.toExclusive();
                 long first = damaged.fromInclusive();
@@ -110,7 +110,7 @@ final class SavedMessages {
         }
     }
 
-    private void save(Received message, Sink file) {
+    private void save(CliMessage message, Sink file) {
         file.accept(message);
         saved++;
         if (message.offset() < startOffsets.getOrDefault(message.partition(), 0L)) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
                     + " describe, create, alter, delete, seek, administer and all. The resource is"
                     + " topic:NAME, group:NAME or cluster. NAME may end with the wildcard *, and %%u in"
                     + " NAME stands for the caller's user name.")
-public record AccessCommand(Call call) {
+public record AccessCommand(CliInvocation call) {
 
     private static final String ROLE = "role:";
     private static final String USER = "user:";

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = "Back up and restore topics on a running node.",
         footer = "The file is not encrypted. Restored messages have new offsets and timestamps.")
-public record BackupCommand(Call call) {
+public record BackupCommand(CliInvocation call) {
 
     @Command(
             name = "save",
@@ -29,13 +29,13 @@ public record BackupCommand(Call call) {
                     boolean skipsDamaged) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             // Saving renames a new file to this path, which would replace even a device or a symbolic link.
-            Values.require(
+            OptionValues.require(
                     Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a regular file; specify another path");
-            if (!call.isSure()) {
+            if (!call.skipsConfirmation()) {
                 throw ExitException.failed(path + " already exists; use --force to overwrite it");
             }
         }
-        tell("Saved", topic, backups().save(topic, file(path), skipsDamaged));
+        report("Saved", topic, backups().save(topic, file(path), skipsDamaged));
     }
 
     @Command(
@@ -62,13 +62,13 @@ public record BackupCommand(Call call) {
         Json head = file(path).check();
         String topic = name == null ? head.text("topic") : name;
         backups().restore(file(path), head, topic, withGroups);
-        tell("Restored", topic, head.number("messages"));
+        report("Restored", topic, head.number("messages"));
     }
 
-    private void tell(String deed, String topic, long messages) {
+    private void report(String action, String topic, long messages) {
         call.done(
                 Json.of("topic", topic).with("messages", messages),
-                "%s topic '%s' with %s.".formatted(deed, topic, Units.count(messages, "message")));
+                "%s topic '%s' with %s.".formatted(action, topic, Units.count(messages, "message")));
     }
 
     private Backups backups() {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
         name = "cluster",
         description = "Inspect and manage a running cluster through any of its nodes.",
         footer = "'mq cluster dev [--secure] [DIR]' starts a local three-node cluster for development.")
-public record ClusterCommand(Call call) {
+public record ClusterCommand(CliInvocation call) {
 
     @Command(
             name = "describe",

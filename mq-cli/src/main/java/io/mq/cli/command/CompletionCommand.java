@@ -7,18 +7,18 @@ import picocli.CommandLine.Parameters;
 @Command(name = "completion", description = "Print a shell completion script.")
 public final class CompletionCommand implements Runnable {
 
-    private final Call call;
+    private final CliInvocation call;
 
     @Parameters(paramLabel = "bash|zsh|fish")
     private String shell;
 
-    public CompletionCommand(Call call) {
+    public CompletionCommand(CliInvocation call) {
         this.call = call;
     }
 
     @Override
     public void run() {
-        Values.require(shell.matches("bash|zsh|fish"), "the shell must be bash, zsh or fish");
+        OptionValues.require(shell.matches("bash|zsh|fish"), "the shell must be bash, zsh or fish");
         call.shell().out().text(Resources.text("completion/mq." + shell));
     }
 }

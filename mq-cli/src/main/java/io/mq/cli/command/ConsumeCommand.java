@@ -4,7 +4,7 @@ import io.mq.cli.message.LogReader;
 import io.mq.cli.message.Position;
 import io.mq.cli.message.ProgramSink;
 import io.mq.cli.message.QueueReader;
-import io.mq.cli.message.Reading;
+import io.mq.cli.message.ReadSpec;
 import io.mq.cli.message.Sink;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -31,7 +31,7 @@ public final class ConsumeCommand implements Runnable {
     /** The upper limit of {@code --concurrency}. Each running command needs a thread and a process. */
     private static final int CONCURRENCY_MAX = 1000;
 
-    private final Call call;
+    private final CliInvocation call;
 
     @Parameters(paramLabel = "TOPIC")
     private String topic;
@@ -94,7 +94,7 @@ public final class ConsumeCommand implements Runnable {
     @Mixin
     private PrintOptions print;
 
-    public ConsumeCommand(Call call) {
+    public ConsumeCommand(CliInvocation call) {
         this.call = call;
     }
 
@@ -121,7 +121,7 @@ public final class ConsumeCommand implements Runnable {
     @Override
     public void run() {
         Shell shell = call.shell();
-        Reading reading = reading();
+        ReadSpec reading = reading();
         Sink sink = command == null ? print.sink(call) : new ProgramSink(shell, command, call.isJson());
         Json described = call.rest().get(Route.of("topics", topic));
         int partitions = described.objects("partitions").size();
@@ -137,7 +137,7 @@ public final class ConsumeCommand implements Runnable {
         }
         boolean isQueue = queue != null
                 || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
-        Values.require(
+        OptionValues.require(
                 concurrency == 1 || (isQueue && command != null), "--concurrency requires --exec and a queue group");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
             shell.note("The group resumes from its committed offsets regardless of --from; use 'mq group"
@@ -153,17 +153,17 @@ public final class ConsumeCommand implements Runnable {
         }
     }
 
-    private Reading reading() {
+    private ReadSpec reading() {
         Optional<String> member = Optional.ofNullable(queue == null ? group : queue);
-        Values.require(group == null || queue == null, "specify --group or --queue, not both");
-        Values.require(
+        OptionValues.require(group == null || queue == null, "specify --group or --queue, not both");
+        OptionValues.require(
                 member.isEmpty() || partition == null,
                 "--partition cannot be used with a group, because the group assigns the partitions");
-        Values.require(count > 0, "--count must be at least 1");
-        Values.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
-        Values.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
-        Values.require(command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
-        return new Reading(
+        OptionValues.require(count > 0, "--count must be at least 1");
+        OptionValues.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
+        OptionValues.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
+        OptionValues.require(command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
+        return new ReadSpec(
                 topic,
                 member,
                 Optional.ofNullable(partition),

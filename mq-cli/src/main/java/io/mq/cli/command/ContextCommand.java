@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         aliases = {"ctx", "contexts"},
         description = "Manage contexts: saved server addresses and credentials.",
         footer = "Contexts are stored in ~/.config/mq/contexts.json, which only you can read.")
-public record ContextCommand(Call call) {
+public record ContextCommand(CliInvocation call) {
 
     @Command(
             name = "add",
@@ -27,7 +27,7 @@ public record ContextCommand(Call call) {
                             names = {"--use", "--select"},
                             description = "Also make it the current context.")
                     boolean isToUse) {
-        Values.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context name must start with a letter or digit, and may contain only letters,"
+        OptionValues.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context name must start with a letter or digit, and may contain only letters,"
                     + " digits and _ . @ -");
         ContextStore store = store();
         Target target = call.target()

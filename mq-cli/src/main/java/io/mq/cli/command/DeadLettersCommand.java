@@ -2,14 +2,14 @@ package io.mq.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.cli.command.Values.Header;
-import io.mq.cli.message.Place;
-import io.mq.cli.message.Received;
+import io.mq.cli.command.OptionValues.Header;
+import io.mq.cli.message.PartitionAndOffset;
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Progress;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import io.mq.cli.shell.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "dead-letters",
         aliases = {"dlq", "dead-letter"},
         description = "Inspect, edit, redrive and discard the dead letters of queue groups.")
-public record DeadLettersCommand(Call call) {
+public record DeadLettersCommand(CliInvocation call) {
 
     private static final Duration REDRIVE_CHECK = Duration.ofMillis(250);
 
@@ -56,14 +56,14 @@ public record DeadLettersCommand(Call call) {
         }
     }
 
-    static final class Choice {
+    static final class Selection {
 
         @Option(
                 names = {"--message", "-m"},
                 split = ",",
                 paramLabel = "PARTITION:OFFSET",
                 description = "Select this message. Repeatable.")
-        private List<Place> places;
+        private List<PartitionAndOffset> places;
 
         @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
         private String cause;
@@ -81,12 +81,12 @@ public record DeadLettersCommand(Call call) {
         }
 
         Json toJson() {
-            Values.require(ways() <= 1, "specify only one of --message, --cause/--reason and --all");
+            OptionValues.require(ways() <= 1, "specify only one of --message, --cause/--reason and --all");
             return Json.of(
                             "messages",
                             places == null
                                     ? null
-                                    : places.stream().map(Place::toJson).toList())
+                                    : places.stream().map(PartitionAndOffset::toJson).toList())
                     .with("cause", cause)
                     .with("reason", reason);
         }
@@ -104,7 +104,7 @@ public record DeadLettersCommand(Call call) {
                             description = "Maximum number of messages to show. Default: 100.")
                     Long count) {
         if (group == null) {
-            Values.require(
+            OptionValues.require(
                     Stream.of(match.state, match.cause, match.reason, match.search)
                             .allMatch(Objects::isNull),
                     "specify a group to filter its messages");
@@ -122,7 +122,7 @@ public record DeadLettersCommand(Call call) {
         List<Json> rows = new ArrayList<>();
         Route messages = match.messagesOf(Route.of("topics", topic, "groups", group));
         boolean hasMore = call.rest()
-                .forEach(messages, "messages", count, letter -> rows.add(explained(topic, letter, call.isJson())));
+                .forEach(messages, "messages", count, deadLetter -> rows.add(explained(topic, deadLetter, call.isJson())));
         call.list(
                 "messages",
                 rows,
@@ -140,9 +140,9 @@ public record DeadLettersCommand(Call call) {
         }
     }
 
-    private static Json explained(String topic, Json letter, boolean isWhole) {
-        Received message = Received.of(topic, letter);
-        Json why = letter.object("explanation");
+    private static Json explained(String topic, Json deadLetter, boolean isWhole) {
+        CliMessage message = CliMessage.of(topic, deadLetter);
+        Json why = deadLetter.object("explanation");
         return (isWhole ? message.toJson() : message.toRow())
                 .with("attempts", why.number("attempts"))
                 .with("cause", why.find("cause").orElse(null))
@@ -165,7 +165,7 @@ public record DeadLettersCommand(Call call) {
                         match.messagesOf(queue.route(call)),
                         "messages",
                         Long.MAX_VALUE,
-                        letter -> call.shell().out().json(explained(queue.topic(), letter, true)));
+                        deadLetter -> call.shell().out().json(explained(queue.topic(), deadLetter, true)));
     }
 
     @Command(name = "edit", description = "Change a message's payload or headers, for this group only.")
@@ -176,7 +176,7 @@ public record DeadLettersCommand(Call call) {
                             required = true,
                             paramLabel = "PARTITION:OFFSET",
                             description = "The message to edit.")
-                    Place place,
+                    PartitionAndOffset place,
             @Option(names = "--payload", paramLabel = "TEXT", description = "The new payload.") String payload,
             @Option(
                             names = {"--header", "-H"},
@@ -185,7 +185,7 @@ public record DeadLettersCommand(Call call) {
                     List<Header> headers,
             @Option(names = "--remove-header", paramLabel = "NAME", description = "Remove a header. Repeatable.")
                     List<String> removedHeaders) {
-        Values.require(
+        OptionValues.require(
                 payload != null || headers != null || removedHeaders != null,
                 "specify what to change: --payload, --header or --remove-header");
         Json change = Json.of("headers", Header.byName(headers))
@@ -202,7 +202,7 @@ public record DeadLettersCommand(Call call) {
             description = "Redeliver dead and parked messages to the group. Selects all of them by default.")
     void redrive(
             @Mixin QueueOptions queue,
-            @Mixin Choice choice,
+            @Mixin Selection choice,
             @Option(
                             names = "--per-second",
                             paramLabel = "N",
@@ -222,11 +222,11 @@ public record DeadLettersCommand(Call call) {
     }
 
     private Json awaitEnd(Route route, Json begun) {
-        Stop stop = call.shell().stop();
-        stop.wouldLeave("the redrive continues on the node; use --action cancel to cancel it");
+        StopRequest stop = call.shell().stop();
+        stop.setOutcomeIfStopped("the redrive continues on the node; use --action cancel to cancel it");
         Json job = begun;
         try (Progress progress = new Progress(call.shell(), "redriven")) {
-            while (job.text("state").equals("running") && !stop.comesWithin(REDRIVE_CHECK)) {
+            while (job.text("state").equals("running") && !stop.awaitRequest(REDRIVE_CHECK)) {
                 job = call.rest().get(route);
                 progress.show(
                         job.number("redriven"),
@@ -243,14 +243,14 @@ public record DeadLettersCommand(Call call) {
             description = "Permanently drop dead or parked messages from the group.")
     void discard(
             @Mixin QueueOptions queue,
-            @Mixin Choice choice,
+            @Mixin Selection choice,
             @Option(
                             names = "--state",
                             paramLabel = "dead|parked",
                             defaultValue = "dead",
                             description = "Select messages in this state. Default: dead.")
                     String state) {
-        Values.require(choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
+        OptionValues.require(choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
         Route route = queue.route(call);
         Json order = choice.toJson().with("state", state);
         long count = call.rest()
@@ -267,8 +267,8 @@ public record DeadLettersCommand(Call call) {
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");
     }
 
-    private String whyNotAll(Route queue, List<Place> places, String wanted) {
-        for (Place place : places) {
+    private String whyNotAll(Route queue, List<PartitionAndOffset> places, String wanted) {
+        for (PartitionAndOffset place : places) {
             String state = call.rest()
                     .get(queue.below("explain")
                             .with("partition", place.partition())

@@ -1,6 +1,6 @@
 package io.mq.cli.command;
 
-import io.mq.cli.message.Place;
+import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "group",
         aliases = {"groups", "consumer", "consumers"},
         description = "Manage consumer groups and their offsets, and show their lag.")
-public record GroupCommand(Call call) {
+public record GroupCommand(CliInvocation call) {
 
     static final class Settings {
 
@@ -93,7 +93,7 @@ public record GroupCommand(Call call) {
         }
     }
 
-    static final class Named {
+    static final class SelectedMessages {
 
         @Option(
                 names = {"--message", "-m"},
@@ -101,7 +101,7 @@ public record GroupCommand(Call call) {
                 split = ",",
                 paramLabel = "PARTITION:OFFSET",
                 description = "Select this message. Repeatable.")
-        private List<Place> places;
+        private List<PartitionAndOffset> places;
 
         long count() {
             return places.stream().distinct().count();
@@ -109,7 +109,7 @@ public record GroupCommand(Call call) {
 
         Json toJson() {
             return Json.of(
-                    "messages", places.stream().distinct().map(Place::toJson).toList());
+                    "messages", places.stream().distinct().map(PartitionAndOffset::toJson).toList());
         }
     }
 
@@ -128,7 +128,7 @@ public record GroupCommand(Call call) {
             @Option(names = "--kind", paramLabel = "log|queue", description = "Show only groups of this kind.") String kind,
             @Option(names = "--min-lag", paramLabel = "N", description = "Show only groups with a lag of at least N messages.")
                     Long lagMin) {
-        Values.require(kind == null || kind.matches("(?i)log|queue"), "--kind must be log or queue");
+        OptionValues.require(kind == null || kind.matches("(?i)log|queue"), "--kind must be log or queue");
         Route route = options.route("groups")
                 .with("topic", topic)
                 .with("state", state)
@@ -215,7 +215,7 @@ public record GroupCommand(Call call) {
             aliases = {"edit", "update"},
             description = "Change settings. Omitted settings keep their values.")
     void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
-        Values.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --max-attempts 3");
+        OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
         // Check that the group exists, because the PATCH would create a new group for a mistyped name.
         call.rest().get(group);
@@ -274,24 +274,24 @@ public record GroupCommand(Call call) {
             name = "free",
             aliases = "deliver-now",
             description = "Make a queue group's delayed or parked messages ready for delivery now.")
-    void free(@Mixin QueueOptions queue, @Mixin Named named) {
+    void free(@Mixin QueueOptions queue, @Mixin SelectedMessages named) {
         Json result = call.rest().send("POST", queue.route(call).below("free"), named.toJson());
-        tell(result, "Freed", named, "neither delayed nor parked");
+        report(result, "Freed", named, "neither delayed nor parked");
     }
 
     @Command(name = "skip", description = "Drop messages from a queue group, unless they are leased to a worker.")
-    void skip(@Mixin QueueOptions queue, @Mixin Named named) {
+    void skip(@Mixin QueueOptions queue, @Mixin SelectedMessages named) {
         Route route = queue.route(call).below("skip");
         call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
-        tell(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
+        report(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
     }
 
     /**
      * Reports how many messages were changed, and fails the command if the node left any requested message unchanged.
      */
-    private void tell(Json result, String deed, Named named, String others) {
+    private void report(Json result, String action, SelectedMessages named, String others) {
         long changed = result.number("changed");
-        call.done(result, deed + " " + Units.count(changed, "message") + ".");
+        call.done(result, action + " " + Units.count(changed, "message") + ".");
         if (changed < named.count()) {
             throw ExitException.failed("%s left unchanged (%s); 'mq group why' shows the state of a message"
                     .formatted(Units.count(named.count() - changed, "message"), others));
@@ -302,7 +302,7 @@ public record GroupCommand(Call call) {
     void why(
             @Parameters(paramLabel = "GROUP") String name,
             @Parameters(paramLabel = "TOPIC") String topic,
-            @Parameters(paramLabel = "PARTITION:OFFSET") Place place) {
+            @Parameters(paramLabel = "PARTITION:OFFSET") PartitionAndOffset place) {
         Json explained = call.rest()
                 .get(Route.of("topics", topic, "groups", name, "explain")
                         .with("partition", place.partition())

@@ -41,12 +41,12 @@ final class ListOptions {
                         .replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
     }
 
-    void show(Call call, String name, List<Json> rows, String whereEmpty, String... columns) {
+    void show(CliInvocation call, String name, List<Json> rows, String emptyMessage, String... columns) {
         if (isNamesOnly) {
             List<String> names = rows.stream().map(row -> row.text("name")).toList();
             call.show(Json.of(name, names), report -> report.lines(names));
         } else {
-            call.list(name, rows, none(name) + ". " + whereEmpty, columns);
+            call.list(name, rows, none(name) + ". " + emptyMessage, columns);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.mq.cli.command;
 
-import io.mq.cli.command.Values.Header;
-import io.mq.cli.message.Received;
+import io.mq.cli.command.OptionValues.Header;
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import java.util.List;
@@ -47,7 +47,7 @@ final class MatchOptions {
     private Integer partition;
 
     Route route(String resource) {
-        Values.require(text == null || !topic.matches("-\\d+"), "use -n " + topic.replace("-", "") + " to set the number of messages");
+        OptionValues.require(text == null || !topic.matches("-\\d+"), "use -n " + topic.replace("-", "") + " to set the number of messages");
         Route route = Route.of("topics", topic, resource)
                 .with("text", text)
                 .with("key", key)
@@ -59,9 +59,9 @@ final class MatchOptions {
         return route;
     }
 
-    List<Received> messagesOf(Json page) {
+    List<CliMessage> messagesOf(Json page) {
         return page.objects("messages").stream()
-                .map(message -> Received.of(topic, message))
+                .map(message -> CliMessage.of(topic, message))
                 .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.mq.cli.command;
 
-import io.mq.cli.message.Place;
-import io.mq.cli.message.Received;
+import io.mq.cli.message.PartitionAndOffset;
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.Search;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         aliases = {"messages", "msg"},
         description = "Search and inspect messages without consuming them.",
         subcommands = {PublishCommand.class, ConsumeCommand.class, TailCommand.class})
-public record MessageCommand(Call call) {
+public record MessageCommand(CliInvocation call) {
 
     /**
      * The most payload bytes that {@code get} shows on a terminal. The limit is higher than for {@code consume},
@@ -55,7 +55,7 @@ public record MessageCommand(Call call) {
                             defaultValue = "20",
                             description = "Maximum number of messages to show. Default: 20.")
                     Long count) {
-        Values.require(count > 0, "--count must be at least 1");
+        OptionValues.require(count > 0, "--count must be at least 1");
         Shell shell = call.shell();
         Route query = match.route("messages")
                 .with("since", since)
@@ -92,14 +92,14 @@ public record MessageCommand(Call call) {
                     + " the raw payload.")
     void get(
             @Parameters(paramLabel = "TOPIC") String topic,
-            @Parameters(paramLabel = "[PARTITION:]OFFSET") Place given,
+            @Parameters(paramLabel = "[PARTITION:]OFFSET") PartitionAndOffset given,
             @Option(
                             names = {"--partition", "-p"},
                             paramLabel = "N",
                             description = "The message's partition. Default: 0.")
                     Integer partition) {
-        Values.require(partition == null || given.partition() == 0, "specify the partition only once");
-        Received message = fetch(topic, partition == null ? given : new Place(partition, given.offset()));
+        OptionValues.require(partition == null || given.partition() == 0, "specify the partition only once");
+        CliMessage message = fetch(topic, partition == null ? given : new PartitionAndOffset(partition, given.offset()));
         Output out = call.shell().out();
         if (call.isJson()) {
             out.json(message.toJson());
@@ -114,14 +114,14 @@ public record MessageCommand(Call call) {
         }
     }
 
-    private Received fetch(String topic, Place place) {
+    private CliMessage fetch(String topic, PartitionAndOffset place) {
         Json page = call.rest()
                 .get(Route.of("topics", topic, "partitions", place.partition(), "messages")
                         .with("offset", place.offset())
                         .with("max", 1));
         return page.objects("messages").stream()
                 .filter(message -> message.number("offset") == place.offset())
-                .map(message -> Received.of(topic, message.with("partition", place.partition())))
+                .map(message -> CliMessage.of(topic, message.with("partition", place.partition())))
                 .findFirst()
                 .orElseThrow(() -> ExitException.failed("message %s %s"
                         .formatted(

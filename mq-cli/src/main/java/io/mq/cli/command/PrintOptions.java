@@ -30,8 +30,8 @@ final class PrintOptions {
         return format != null || keySeparator != null;
     }
 
-    Sink sink(Call call) {
-        Values.require(
+    Sink sink(CliInvocation call) {
+        OptionValues.require(
                 call.isJson() ? !isGiven() : format == null || keySeparator == null,
                 "specify only one of --json, --format and --key-separator");
         if (call.isJson()) {

@@ -2,11 +2,11 @@ package io.mq.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.cli.command.Values.Header;
+import io.mq.cli.command.OptionValues.Header;
 import io.mq.cli.message.Content;
-import io.mq.cli.message.Draft;
-import io.mq.cli.message.DraftFormat;
-import io.mq.cli.message.Drafts;
+import io.mq.cli.message.InputMessage;
+import io.mq.cli.message.InputFormat;
+import io.mq.cli.message.InputMessages;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.node.Route;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
                     + " printed by 'mq consume --json'.")
 public final class PublishCommand implements Runnable {
 
-    private final Call call;
+    private final CliInvocation call;
 
     @Parameters(index = "0", paramLabel = "TOPIC")
     private String topic;
@@ -95,14 +95,14 @@ public final class PublishCommand implements Runnable {
     @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live: how long the message remains deliverable.")
     private Duration ttl;
 
-    public PublishCommand(Call call) {
+    public PublishCommand(CliInvocation call) {
         this.call = call;
     }
 
     @Override
     public void run() {
-        Values.require(text == null || file == null, "specify TEXT or --file, not both");
-        Values.require(
+        OptionValues.require(text == null || file == null, "specify TEXT or --file, not both");
+        OptionValues.require(
                 keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
                 "--key-separator must not be empty, and cannot be used with --key or with --json input");
         try {
@@ -115,7 +115,7 @@ public final class PublishCommand implements Runnable {
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw ExitException.wrongCall(e.getMessage());
+            throw ExitException.usageError(e.getMessage());
         } catch (IOException e) {
             throw ExitException.failed(Objects.toString(file, "the input") + " cannot be read", e);
         }
@@ -125,21 +125,21 @@ public final class PublishCommand implements Runnable {
         return call.isJson() && text == null && !isWhole;
     }
 
-    private DraftFormat format() {
+    private InputFormat format() {
         Map<String, String> named = Header.byName(headers);
         if (ttl != null) {
-            Values.require(!ttl.isZero(), "--ttl must be at least 1ms");
+            OptionValues.require(!ttl.isZero(), "--ttl must be at least 1ms");
             named.put("mq.ttl", Long.toString(ttl.toMillis()));
         }
         Content given = new Content(Optional.ofNullable(key).map(encoding::decode), new byte[0], named);
-        return new DraftFormat(
-                new Draft(given, Optional.ofNullable(partition)),
+        return new InputFormat(
+                new InputMessage(given, Optional.ofNullable(partition)),
                 encoding,
                 Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")),
                 isJsonLines());
     }
 
-    private void publishInput(DraftFormat format) throws IOException {
+    private void publishInput(InputFormat format) throws IOException {
         Shell shell = call.shell();
         // Check that the topic exists before the user types any input or any data is consumed from a pipe.
         call.rest().get(Route.of("topics", topic));
@@ -149,26 +149,26 @@ public final class PublishCommand implements Runnable {
             shell.note(isWhole ? "Type the message; press Ctrl-D to finish." : "Each line is a message; press Ctrl-D to finish.");
         }
         try (ReadableByteChannel in = isInput ? shell.in() : FileChannel.open(file)) {
-            shell.stop().closes(in);
+            shell.stop().closeOnStop(in);
             if (isWhole) {
                 publishOne(format.parse(new Lines(in, "the input", shell.stop()).rest()));
             } else if (delay != null || deliverAt != null) {
                 // Publish scheduled messages one by one, because streams do not accept them and each has an ID to
                 // print.
-                Drafts.open(in, format, shell.stop()).forEach((draft, line) -> publishOne(draft));
+                InputMessages.open(in, format, shell.stop()).forEach((message, line) -> publishOne(message));
             } else {
-                stream(Drafts.open(in, format, shell.stop()), isTyped);
+                stream(InputMessages.open(in, format, shell.stop()), isTyped);
             }
         }
     }
 
     /** Publishes one message over REST, which is faster than opening a gRPC stream. */
-    private void publishOne(Draft draft) {
+    private void publishOne(InputMessage message) {
         Json stored = call.rest()
                 .send(
                         "POST",
                         Route.of("topics", topic, "messages"),
-                        draft.toRequest().with("delay", delay).with("deliverAt", deliverAt));
+                        message.toRequest().with("delay", delay).with("deliverAt", deliverAt));
         call.done(
                 stored,
                 stored.find("scheduleId")
@@ -178,17 +178,17 @@ public final class PublishCommand implements Runnable {
         call.shell().out().flush();
     }
 
-    private void stream(Drafts drafts, boolean isTyped) {
+    private void stream(InputMessages messages, boolean isTyped) {
         long count;
         try (Progress progress = new Progress(call.shell(), "sent")) {
             count = Publisher.publish(
                     call.rest(),
                     topic,
                     call.shell().stop(),
-                    publisher -> drafts.forEach((draft, line) -> {
-                        publisher.send(draft, line);
+                    publisher -> messages.forEach((message, line) -> {
+                        publisher.send(message, line);
                         if (!isTyped) {
-                            drafts.showOn(progress);
+                            messages.showOn(progress);
                         }
                     }));
         }

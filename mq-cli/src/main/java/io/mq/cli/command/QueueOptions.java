@@ -16,7 +16,7 @@ final class QueueOptions {
             description = "Required if the group reads several topics.")
     private String topic;
 
-    Route route(Call call) {
+    Route route(CliInvocation call) {
         topic = call.topicOf(group, topic);
         return Route.of("topics", topic, "groups", group);
     }

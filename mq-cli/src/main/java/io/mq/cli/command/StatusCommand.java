@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         aliases = {"overview", "health", "ping"},
         description = "Show overall health and any problems that need attention.",
         footer = "The exit status is 1 if the health state is critical.")
-public record StatusCommand(Call call) implements Runnable {
+public record StatusCommand(CliInvocation call) implements Runnable {
 
     @Override
     public void run() {

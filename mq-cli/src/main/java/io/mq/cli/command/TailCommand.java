@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(name = "tail", description = "Print a topic's latest messages, then follow new ones.")
 public final class TailCommand implements Runnable {
 
-    private final Call call;
+    private final CliInvocation call;
 
     @Mixin
     private MatchOptions match;
@@ -36,13 +36,13 @@ public final class TailCommand implements Runnable {
     @Mixin
     private PrintOptions print;
 
-    public TailCommand(Call call) {
+    public TailCommand(CliInvocation call) {
         this.call = call;
     }
 
     @Override
     public void run() {
-        Values.require(!(follows && exitsAtEnd), "specify --follow or --exit, not both");
+        OptionValues.require(!(follows && exitsAtEnd), "specify --follow or --exit, not both");
         Sink sink = print.sink(call);
         Route tail = match.route("tail").with("max", Search.PAGE_MESSAGES_MAX);
         Route next = tail.with("last", last == 0 ? null : last);

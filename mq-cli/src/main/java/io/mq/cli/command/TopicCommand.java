@@ -1,6 +1,6 @@
 package io.mq.cli.command;
 
-import io.mq.cli.command.Values.Size;
+import io.mq.cli.command.OptionValues.Size;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         name = "topic",
         aliases = {"topics", "stream"},
         description = "List, create, change and delete topics.")
-public record TopicCommand(Call call) {
+public record TopicCommand(CliInvocation call) {
 
     static final class Settings {
 
@@ -119,7 +119,7 @@ public record TopicCommand(Call call) {
             aliases = {"edit", "update"},
             description = "Change settings. Omitted settings keep their values.")
     void alter(@Parameters(paramLabel = "TOPIC") String name, @Mixin Settings settings) {
-        Values.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --retention 7d");
+        OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --retention 7d");
         call.confirmTarget("Change topic '" + name + "'");
         call.done(
                 call.rest().send("PATCH", Route.of("topics", name), settings.toJson()),

@@ -1,7 +1,7 @@
 package io.mq.cli.command;
 
 import io.mq.cli.node.Route;
-import io.mq.cli.node.SignIn;
+import io.mq.cli.node.CredentialOptions;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Shell;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         aliases = "users",
         description = "List, add, change and delete users.",
         footer = "Use 'mq access' to manage rules, tokens and quotas.")
-public record UserCommand(Call call) {
+public record UserCommand(CliInvocation call) {
 
     private static final Route USERS = Route.of("access", "users");
 
@@ -32,11 +32,11 @@ public record UserCommand(Call call) {
 
         String read(Shell shell) {
             if (file != null) {
-                return SignIn.readSecret("--new-password-file", file);
+                return CredentialOptions.readSecret("--new-password-file", file);
             }
             Optional<String> first = shell.askSecret("New password");
-            Values.require(first.isPresent(), "cannot prompt for a password without a terminal; use --new-password-file");
-            Values.require(first.equals(shell.askSecret("Repeat the password")), "the passwords do not match");
+            OptionValues.require(first.isPresent(), "cannot prompt for a password without a terminal; use --new-password-file");
+            OptionValues.require(first.equals(shell.askSecret("Repeat the password")), "the passwords do not match");
             return first.orElseThrow();
         }
     }

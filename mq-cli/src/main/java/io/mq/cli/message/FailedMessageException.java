@@ -9,15 +9,15 @@ import io.mq.client.SettleException;
 final class FailedMessageException extends ExitException {
 
     private final String reason;
-    private final boolean isHopeless;
+    private final boolean isPermanent;
 
-    FailedMessageException(Place place, String reason, boolean isHopeless) {
+    FailedMessageException(PartitionAndOffset place, String reason, boolean isPermanent) {
         super("message " + place + ": " + reason);
         this.reason = reason;
-        this.isHopeless = isHopeless;
+        this.isPermanent = isPermanent;
     }
 
-    SettleException verdict() {
-        return isHopeless ? SettleException.reject(reason) : SettleException.nack(reason);
+    SettleException settlement() {
+        return isPermanent ? SettleException.reject(reason) : SettleException.nack(reason);
     }
 }

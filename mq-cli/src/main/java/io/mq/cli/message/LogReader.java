@@ -4,7 +4,7 @@ import io.mq.cli.node.Grpc;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import io.mq.cli.shell.Units;
 import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
@@ -31,12 +31,12 @@ public final class LogReader {
      */
     private static final Set<String> OVERTAKEN = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
 
-    private final Reading reading;
+    private final ReadSpec reading;
     private final Sink sink;
-    private final Stop stop;
+    private final StopRequest stop;
     private long taken;
 
-    public LogReader(Reading reading, Sink sink, Stop stop) {
+    public LogReader(ReadSpec reading, Sink sink, StopRequest stop) {
         this.reading = reading;
         this.sink = sink;
         this.stop = stop;
@@ -47,7 +47,7 @@ public final class LogReader {
      * @return the number of messages that the sink accepted
      */
     public long read(RestClient rest, Json topic) {
-        FinishLine finish = new FinishLine(rest, reading, topic);
+        EndOffsetTracker finish = new EndOffsetTracker(rest, reading, topic);
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
@@ -59,13 +59,13 @@ public final class LogReader {
                     } else if (reading.hasTimedOutSince(busyNanos)) {
                         break;
                     } else if (reading.exitsAtEnd()) {
-                        finish.askNode();
+                        finish.queryNode();
                     }
                 }
                 return taken;
             } catch (ExitException e) {
                 throw reading.group()
-                        .map(group -> e.leaving(
+                        .map(group -> e.withOutcome(
                                 "group '%s' advanced by %s".formatted(group, Units.count(taken, "message"))))
                         .orElse(e);
             }
@@ -83,7 +83,7 @@ public final class LogReader {
     }
 
     /** Polls once and returns whether the sink accepted any messages. */
-    private boolean poll(Consumer consumer, FinishLine finish) {
+    private boolean poll(Consumer consumer, EndOffsetTracker finish) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
         for (ConsumedMessage message : consumer.poll(POLL)) {
@@ -95,7 +95,7 @@ public final class LogReader {
                 consumer.pause(message.topicPartition());
                 continue;
             }
-            sink.accept(Received.of(message));
+            sink.accept(CliMessage.of(message));
             next.put(message.topicPartition(), message.offset() + 1);
             count++;
         }

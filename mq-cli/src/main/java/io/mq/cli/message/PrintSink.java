@@ -22,9 +22,9 @@ public final class PrintSink implements Sink {
     private static final int SHOWN_BYTES_MAX = 4096;
 
     private final Output out;
-    private final List<Function<Received, byte[]>> parts;
+    private final List<Function<CliMessage, byte[]>> parts;
 
-    private PrintSink(Output out, List<Function<Received, byte[]>> parts) {
+    private PrintSink(Output out, List<Function<CliMessage, byte[]>> parts) {
         this.out = out;
         this.parts = parts;
     }
@@ -35,7 +35,7 @@ public final class PrintSink implements Sink {
 
     /** @param format a format string with kcat's placeholders, such as {@code %k %s\n} */
     public static PrintSink formatted(Shell shell, String format) {
-        List<Function<Received, byte[]>> parts = new ArrayList<>();
+        List<Function<CliMessage, byte[]>> parts = new ArrayList<>();
         Matcher tokens = Pattern.compile("%.?|[^%]+").matcher(format);
         while (tokens.find()) {
             String token = tokens.group();
@@ -50,7 +50,7 @@ public final class PrintSink implements Sink {
         return new PrintSink(shell.out(), parts);
     }
 
-    private static Function<Received, byte[]> field(String placeholder) {
+    private static Function<CliMessage, byte[]> field(String placeholder) {
         return switch (placeholder) {
             case "%s" -> message -> message.content().payload();
             case "%S" -> message -> bytes(message.content().payload().length);
@@ -65,7 +65,7 @@ public final class PrintSink implements Sink {
             case "%T" -> message -> bytes(message.timestamp().toEpochMilli());
             case "%%" -> message -> bytes("%");
             default ->
-                throw ExitException.wrongCall(
+                throw ExitException.usageError(
                         "unknown --format placeholder " + placeholder + "; expected one of %s %S %k %h %t %p %o %T %%");
         };
     }
@@ -79,7 +79,7 @@ public final class PrintSink implements Sink {
     }
 
     @Override
-    public void accept(Received message) {
+    public void accept(CliMessage message) {
         parts.forEach(part -> out.raw(part.apply(message)));
     }
 

@@ -60,12 +60,12 @@ public final class ProgramSink implements Sink {
     }
 
     @Override
-    public void accept(Received message) {
+    public void accept(CliMessage message) {
         int status = await(start(message));
         if (status == 0) {
             return;
         }
-        shell.stop().comesWithin(SIGNAL_LAG);
+        shell.stop().awaitRequest(SIGNAL_LAG);
         shell.stop().check();
         if (NOT_RUN.contains(status)) {
             throw ExitException.failed("the --exec command cannot be run (exit status " + status + ")");
@@ -76,7 +76,7 @@ public final class ProgramSink implements Sink {
         throw new FailedMessageException(message.place(), "exit status " + status, status == BAD_DATA);
     }
 
-    private Process start(Received message) {
+    private Process start(CliMessage message) {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
                 .directory(shell.directory().toAbsolutePath().toFile())
                 .redirectOutput(Redirect.INHERIT)
@@ -95,7 +95,7 @@ public final class ProgramSink implements Sink {
         }
     }
 
-    private static Map<String, String> variables(Received message) {
+    private static Map<String, String> variables(CliMessage message) {
         Map<String, String> variables = new HashMap<>();
         variables.put("MQ_TOPIC", message.topic());
         variables.put("MQ_PARTITION", Integer.toString(message.partition()));

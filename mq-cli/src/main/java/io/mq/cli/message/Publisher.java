@@ -3,7 +3,7 @@ package io.mq.cli.message;
 import io.mq.cli.node.Grpc;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import io.mq.client.MqException;
 import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
@@ -38,7 +38,7 @@ public final class Publisher {
         }
 
         ExitException toExit() {
-            return ExitException.failed("line " + line + ": " + Grpc.inWords(cause));
+            return ExitException.failed("line " + line + ": " + Grpc.errorMessage(cause));
         }
     }
 
@@ -51,7 +51,7 @@ public final class Publisher {
      *
      * @return the number of messages published
      */
-    public static long publish(RestClient rest, String topic, Stop stop, Consumer<Publisher> source) {
+    public static long publish(RestClient rest, String topic, StopRequest stop, Consumer<Publisher> source) {
         return Grpc.with(
                 rest,
                 client -> new Publisher(client.producer(ProducerConfig.builder(topic)
@@ -60,26 +60,26 @@ public final class Publisher {
                         .run(source, stop));
     }
 
-    private long run(Consumer<Publisher> source, Stop stop) {
-        stop.wouldLeave("some messages may have been published");
+    private long run(Consumer<Publisher> source, StopRequest stop) {
+        stop.setOutcomeIfStopped("some messages may have been published");
         stop.watch();
         try {
             source.accept(this);
         } catch (ExitException e) {
             finish(stop);
-            throw e.leaving(account());
+            throw e.withOutcome(summary());
         }
         finish(stop);
         return sent;
     }
 
     /** Sends a message asynchronously. Throws {@link ExitException} if an earlier message has failed. */
-    public void send(Draft draft, long line) {
+    public void send(InputMessage message, long line) {
         if (earliest.get() != null) {
             throw earliest.get().toExit();
         }
         try {
-            producer.send(draft.toMessage(), (published, failure) -> count(line, failure));
+            producer.send(message.toMessage(), (published, failure) -> count(line, failure));
         } catch (MqException e) {
             throw new Failure(line, e).toExit();
         }
@@ -96,20 +96,20 @@ public final class Publisher {
         (failure.isOutcomeUnknown() ? unknown : refused).incrementAndGet();
     }
 
-    private void finish(Stop stop) {
+    private void finish(StopRequest stop) {
         while (confirmed.get() + refused.get() + unknown.get() < sent && !stop.isRequested()) {
-            stop.comesWithin(CONFIRMATION_CHECK);
+            stop.awaitRequest(CONFIRMATION_CHECK);
         }
         producer.close(STOP_TIMEOUT);
         if (confirmed.get() < sent) {
             throw (earliest.get() == null
                             ? ExitException.failed("stopped")
                             : earliest.get().toExit())
-                    .leaving(account());
+                    .withOutcome(summary());
         }
     }
 
-    private String account() {
+    private String summary() {
         long stored = confirmed.get();
         if (stored == sent) {
             return sent == 0 ? "nothing was published" : "all messages up to line " + lastLine + " were published, and no later ones";

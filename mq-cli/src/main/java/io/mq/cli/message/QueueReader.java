@@ -35,7 +35,7 @@ public final class QueueReader {
     /** The prefetch count that keeps a fast sink busy while acknowledgements are in flight. */
     private static final int QUICK_PREFETCH = 500;
 
-    private final Reading reading;
+    private final ReadSpec reading;
     private final String group;
     private final Sink sink;
     private final Shell shell;
@@ -47,7 +47,7 @@ public final class QueueReader {
     private final AtomicLong running = new AtomicLong();
     private volatile long busyNanos;
 
-    public QueueReader(Reading reading, Sink sink, Shell shell) {
+    public QueueReader(ReadSpec reading, Sink sink, Shell shell) {
         this.reading = reading;
         this.group = reading.group().orElseThrow();
         this.sink = sink;
@@ -70,7 +70,7 @@ public final class QueueReader {
                 awaitEnd(rest, opened.join());
                 return acknowledged.get();
             } catch (ExitException e) {
-                throw e.leaving("%s acknowledged, the others stay in group '%s'"
+                throw e.withOutcome("%s acknowledged, the others stay in group '%s'"
                         .formatted(Units.count(acknowledged.get(), "message"), group));
             }
         });
@@ -79,7 +79,7 @@ public final class QueueReader {
     private void awaitEnd(RestClient rest, QueueWorker worker) {
         busyNanos = System.nanoTime();
         try {
-            while (!shell.stop().comesWithin(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
+            while (!shell.stop().awaitRequest(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
                 boolean isIdle = running.get() == 0 && reading.hasTimedOutSince(busyNanos);
                 if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
                     break;
@@ -91,7 +91,7 @@ public final class QueueReader {
         try {
             worker.ended().join();
         } catch (CompletionException e) {
-            throw ExitException.failed(Grpc.inWords(e.getCause()));
+            throw ExitException.failed(Grpc.errorMessage(e.getCause()));
         }
         shell.stop().check();
         if (failure.get() != null) {
@@ -106,18 +106,18 @@ public final class QueueReader {
 
     private void onMessage(LeasedMessage message) {
         if (failure.get() != null || shell.stop().isRequested() || begun.incrementAndGet() > reading.messagesMax()) {
-            throw giveBack();
+            throw closeAndRelease();
         }
         running.incrementAndGet();
         try {
-            sink.accept(Received.of(message));
+            sink.accept(CliMessage.of(message));
             sink.flush();
         } catch (FailedMessageException e) {
             shell.note("mq: " + e.getMessage());
-            throw e.verdict();
+            throw e.settlement();
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
-            throw giveBack();
+            throw closeAndRelease();
         } finally {
             busyNanos = System.nanoTime();
             running.decrementAndGet();
@@ -125,7 +125,7 @@ public final class QueueReader {
     }
 
     /** Closes the worker before releasing the message. Otherwise the message would be redelivered to this worker. */
-    private SettleException giveBack() {
+    private SettleException closeAndRelease() {
         opened.join().close(WORK_MAX);
         return SettleException.release();
     }
@@ -133,7 +133,7 @@ public final class QueueReader {
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
             shell.note("mq: message %s may be redelivered: %s"
-                    .formatted(new Place(message.partition(), message.offset()), Grpc.inWords(refusal)));
+                    .formatted(new PartitionAndOffset(message.partition(), message.offset()), Grpc.errorMessage(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();
         }

@@ -12,7 +12,7 @@ package io.mq.cli.message;
  */
 public interface Sink {
 
-    void accept(Received message);
+    void accept(CliMessage message);
 
     default void flush() {}
 

@@ -88,7 +88,7 @@ public final class ContextStore {
 
     private String known(String name) {
         if (!names().contains(name)) {
-            throw ExitException.wrongCall("context '%s' does not exist; %s"
+            throw ExitException.usageError("context '%s' does not exist; %s"
                     .formatted(name, Spelling.advice(name, names(), "'mq context list' shows the saved contexts")));
         }
         return name;

@@ -19,7 +19,7 @@ public final class Grpc {
      * Returns the error message for display, without the leading error codes and without further lines, which may
      * contain the dump of a non-gRPC response.
      */
-    public static String inWords(Throwable failure) {
+    public static String errorMessage(Throwable failure) {
         String text = failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");
         if (!(failure instanceof MqException error)) {
             return text;
@@ -51,12 +51,12 @@ public final class Grpc {
             return work.apply(client);
         } catch (MqException e) {
             if (e.code() == Code.DATA_LOSS) {
-                throw new DamageException(inWords(e), Json.empty());
+                throw new CorruptReadException(errorMessage(e), Json.empty());
             }
             throw ExitException.failed(
                     e.reason().isEmpty()
-                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address".formatted(address, inWords(e))
-                            : inWords(e));
+                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address".formatted(address, errorMessage(e))
+                            : errorMessage(e));
         }
     }
 }

@@ -41,15 +41,15 @@ final class HttpTransport {
     private final int answerMillisMax;
     private SSLSocketFactory tls;
 
-    record Answer(int status, String body) {}
+    record Response(int status, String body) {}
 
-    HttpTransport(Target target, Duration patience) {
+    HttpTransport(Target target, Duration timeout) {
         this.target = target;
-        this.answerMillisMax = (int) patience.toMillis();
+        this.answerMillisMax = (int) timeout.toMillis();
     }
 
     /** @param body the JSON request body, or an empty string */
-    Answer send(String method, Route route, String body, String accept) {
+    Response send(String method, Route route, String body, String accept) {
         URI server = target.server();
         String doubt = method.equals("GET") ? "" : ", but may have applied the change";
         try (Socket socket = new Socket(Proxy.NO_PROXY);
@@ -57,7 +57,7 @@ final class HttpTransport {
             connection.bind(connect(socket));
             ClassicHttpResponse response = new HttpRequestExecutor()
                     .execute(request(method, route, body, accept), connection, HttpCoreContext.create());
-            return new Answer(
+            return new Response(
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {

@@ -2,11 +2,11 @@ package io.mq.cli.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.cli.node.HttpTransport.Answer;
+import io.mq.cli.node.HttpTransport.Response;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.Stop;
+import io.mq.cli.shell.StopRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +29,12 @@ public final class RestClient {
 
     private final Target target;
     private final HttpTransport http;
-    private final Stop stop;
+    private final StopRequest stop;
 
-    /** @param patience the socket read timeout */
-    public RestClient(Target target, Duration patience, Stop stop) {
+    /** @param timeout the socket read timeout */
+    public RestClient(Target target, Duration timeout, StopRequest stop) {
         this.target = target;
-        this.http = new HttpTransport(target, patience);
+        this.http = new HttpTransport(target, timeout);
         this.stop = stop;
     }
 
@@ -48,23 +48,23 @@ public final class RestClient {
 
     /** Fetches a resource, or returns empty if the node responds with 404. */
     public Optional<Json> find(Route route) {
-        Answer answer = ask("GET", route, null, JSON);
+        Response answer = execute("GET", route, null, JSON);
         return answer.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(answer));
     }
 
     /** @param body the request body, or null for none */
     public Json send(String method, Route route, Json body) {
-        return json(ask(method, route, body, JSON));
+        return json(execute(method, route, body, JSON));
     }
 
     /** Creates a resource. Returns false if an identical resource already existed. */
     public boolean create(Route route, Json body) {
-        return accepted(ask("POST", route, body, JSON)).status() == HttpStatus.SC_CREATED;
+        return requireSuccess(execute("POST", route, body, JSON)).status() == HttpStatus.SC_CREATED;
     }
 
     /** Sends a request and returns the unparsed response body, which is JSON or a text table. */
     public String verbatim(String method, Route route, Json body, boolean isJson) {
-        return accepted(ask(method, route, body, isJson ? JSON : "text/plain")).body();
+        return requireSuccess(execute(method, route, body, isJson ? JSON : "text/plain")).body();
     }
 
     /** Fetches all pages of a list and returns their items. */
@@ -102,41 +102,41 @@ public final class RestClient {
                         .toList();
     }
 
-    private Answer ask(String method, Route route, Json body, String accept) {
+    private Response execute(String method, Route route, Json body, String accept) {
         boolean isRead = method.equals("GET");
         if (!isRead) {
-            stop.wouldLeave("the node may have applied the change");
+            stop.setOutcomeIfStopped("the node may have applied the change");
         }
         for (int retries = 0; ; retries++) {
-            Answer answer = http.send(method, route, body == null ? "" : body.toString(), accept);
+            Response answer = http.send(method, route, body == null ? "" : body.toString(), accept);
             boolean isBusy = isRead && answer.status() == HttpStatus.SC_TOO_MANY_REQUESTS;
-            if (!isBusy || retries == BUSY_RETRIES_MAX || stop.comesWithin(BUSY_PAUSE)) {
+            if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return answer;
             }
         }
     }
 
-    private Json json(Answer answer) {
-        return accepted(answer).body().isEmpty()
+    private Json json(Response answer) {
+        return requireSuccess(answer).body().isEmpty()
                 ? Json.empty()
-                : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(foreign(answer)));
+                : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(unexpectedResponse(answer)));
     }
 
-    private Answer accepted(Answer answer) {
+    private Response requireSuccess(Response answer) {
         if (answer.status() < HttpStatus.SC_REDIRECTION) {
             return answer;
         }
-        boolean isStranger = answer.status() == HttpStatus.SC_UNAUTHORIZED
+        boolean lacksCredentials = answer.status() == HttpStatus.SC_UNAUTHORIZED
                 && target.credentials().isEmpty();
         Json problem = Json.parse(answer.body()).orElse(Json.empty());
-        String text = problem.has("detail") ? inWords(problem) : foreign(answer);
+        String text = problem.has("detail") ? errorMessage(problem) : unexpectedResponse(answer);
         if (problem.text("reason").equals("CORRUPT_DATA")) {
-            throw new DamageException(text, problem.object("metadata"));
+            throw new CorruptReadException(text, problem.object("metadata"));
         }
-        throw ExitException.failed(text + (isStranger ? "; authenticate with --user or --token-file" : ""));
+        throw ExitException.failed(text + (lacksCredentials ? "; authenticate with --user or --token-file" : ""));
     }
 
-    private String foreign(Answer answer) {
+    private String unexpectedResponse(Response answer) {
         return "unexpected response from %s (HTTP %s), which is not an mq node or is not ready: %s"
                 .formatted(
                         target.server(),
@@ -144,7 +144,7 @@ public final class RestClient {
                         PlainText.preview(answer.body().strip().getBytes(UTF_8), 200));
     }
 
-    private String inWords(Json problem) {
+    private String errorMessage(Json problem) {
         return ErrorMessages.forReason(problem.text("reason"), problem.object("metadata"), kind -> firstNames(kind, ""))
                 .orElse(problem.text("detail"));
     }

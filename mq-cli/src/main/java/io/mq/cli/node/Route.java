@@ -17,11 +17,11 @@ public record Route(String text) {
         for (Object segment : segments) {
             String name = segment.toString();
             if (name.isBlank()) {
-                throw ExitException.wrongCall("a name must not be empty");
+                throw ExitException.usageError("a name must not be empty");
             }
             // The server would interpret "." and ".." as relative paths to another resource.
             if (name.equals(".") || name.equals("..")) {
-                throw ExitException.wrongCall("'%s' is not a valid name".formatted(name));
+                throw ExitException.usageError("'%s' is not a valid name".formatted(name));
             }
             path.append('/').append(escaped(name));
         }

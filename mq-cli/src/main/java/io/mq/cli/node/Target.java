@@ -23,20 +23,20 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
 
     public Target {
         grpc.filter(text -> !text.matches("[^/]+:\\d+")).ifPresent(text -> {
-            throw ExitException.wrongCall("--grpc %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051".formatted(text));
+            throw ExitException.usageError("--grpc %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051".formatted(text));
         });
         if (credentials.isPresent() && !isPrivate(server)) {
-            throw ExitException.wrongCall("passwords and tokens are not sent in plain text; use --server=https://…");
+            throw ExitException.usageError("passwords and tokens are not sent in plain text; use --server=https://…");
         }
         if (authorities.isPresent() && !hasTls(server)) {
-            throw ExitException.wrongCall("--ca requires TLS; use --server=https://…");
+            throw ExitException.usageError("--ca requires TLS; use --server=https://…");
         }
     }
 
     /** Parses a URL, {@code host:port}, or a plain host name, which gets the default port 8080. */
     static URI address(String text) {
         if (text.contains("@")) {
-            throw ExitException.wrongCall("the server address must not contain credentials; use --user and MQ_PASSWORD");
+            throw ExitException.usageError("the server address must not contain credentials; use --user and MQ_PASSWORD");
         }
         String url = text.contains("://") ? text : "http://" + text + (text.matches("[^:/]+|\\[.*]") ? ":8080" : "");
         try {
@@ -47,7 +47,7 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
         } catch (URISyntaxException e) {
             // Reported below, like any other invalid address.
         }
-        throw ExitException.wrongCall("'%s' is not a valid address, such as http://127.0.0.1:8080".formatted(text));
+        throw ExitException.usageError("'%s' is not a valid address, such as http://127.0.0.1:8080".formatted(text));
     }
 
     /** Returns whether traffic to the address is safe from eavesdropping, because it uses TLS or loopback. */

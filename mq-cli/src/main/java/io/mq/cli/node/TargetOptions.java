@@ -13,7 +13,7 @@ import picocli.CommandLine.ScopeType;
  */
 public final class TargetOptions {
 
-    private static final String USUAL_SERVER = "http://127.0.0.1:8080";
+    private static final String DEFAULT_SERVER = "http://127.0.0.1:8080";
 
     private final Shell shell;
 
@@ -21,7 +21,7 @@ public final class TargetOptions {
             names = {"--server", "-s", "--url"},
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
-            description = "A node's HTTP address. Default: MQ_SERVER, the context's address, or " + USUAL_SERVER + ".")
+            description = "A node's HTTP address. Default: MQ_SERVER, the context's address, or " + DEFAULT_SERVER + ".")
     private String server;
 
     @Option(
@@ -47,7 +47,7 @@ public final class TargetOptions {
     private String grpc;
 
     @Mixin
-    private final SignIn signIn = new SignIn();
+    private final CredentialOptions signIn = new CredentialOptions();
 
     public TargetOptions(Shell shell) {
         this.shell = shell;
@@ -74,7 +74,7 @@ public final class TargetOptions {
                         .map(Target::address)
                         .or(() -> saved.map(Target::server))
                         .orElseGet(
-                                () -> Target.address(shell.variable("MQ_SERVER").orElse(USUAL_SERVER))),
+                                () -> Target.address(shell.variable("MQ_SERVER").orElse(DEFAULT_SERVER))),
                 Optional.ofNullable(grpc).or(() -> saved.flatMap(Target::grpc)),
                 Optional.ofNullable(authorities).or(() -> saved.flatMap(Target::authorities)),
                 signIn.credentials(shell).or(() -> saved.flatMap(Target::credentials)));

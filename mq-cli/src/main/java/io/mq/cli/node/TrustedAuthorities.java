@@ -32,7 +32,7 @@ final class TrustedAuthorities {
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (CertificateException e) {
-            throw ExitException.wrongCall("--ca %s has no certificate; expected PEM".formatted(file));
+            throw ExitException.usageError("--ca %s has no certificate; expected PEM".formatted(file));
         } catch (IOException e) {
             throw ExitException.unreadable("--ca", file, e);
         } catch (GeneralSecurityException e) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 public class ExitException extends RuntimeException {
 
     private static final int FAILED = 1;
-    private static final int WRONG_CALL = 2;
+    private static final int USAGE_ERROR = 2;
 
     /** The exit status that shells report for a program killed by SIGPIPE. */
     private static final int BROKEN_PIPE = 141;
@@ -34,16 +34,16 @@ public class ExitException extends RuntimeException {
     }
 
     public static ExitException failed(String what, IOException cause) {
-        return failed(what + ": " + inWords(cause));
+        return failed(what + ": " + describe(cause));
     }
 
-    public static ExitException wrongCall(String message) {
-        return new ExitException(WRONG_CALL, message);
+    public static ExitException usageError(String message) {
+        return new ExitException(USAGE_ERROR, message);
     }
 
     /** Creates a usage error for an unreadable file that was given in an option. */
     public static ExitException unreadable(String option, Path file, IOException cause) {
-        return wrongCall("%s %s cannot be read: %s".formatted(option, file, inWords(cause)));
+        return usageError("%s %s cannot be read: %s".formatted(option, file, describe(cause)));
     }
 
     /**
@@ -55,7 +55,7 @@ public class ExitException extends RuntimeException {
     }
 
     /** Returns a copy whose message also describes the state that the command leaves, such as "nothing was saved". */
-    public ExitException leaving(String state) {
+    public ExitException withOutcome(String state) {
         return new ExitException(
                 status, (getMessage().isEmpty() ? "the output was closed" : getMessage()) + "; " + state);
     }
@@ -64,7 +64,7 @@ public class ExitException extends RuntimeException {
         return status;
     }
 
-    private static String inWords(IOException cause) {
+    private static String describe(IOException cause) {
         if (cause instanceof NoSuchFileException) {
             return "no such file or directory";
         }

@@ -23,7 +23,7 @@ public final class Lines {
 
     private final ReadableByteChannel in;
     private final String name;
-    private final Stop stop;
+    private final StopRequest stop;
 
     /** Holds the bytes that have been read but not yet returned, from {@link #start} to {@link #end}. */
     private byte[] buffer = new byte[64 << 10];
@@ -34,7 +34,7 @@ public final class Lines {
     private long bytesRead;
     private boolean hasEnded;
 
-    public Lines(ReadableByteChannel in, String name, Stop stop) {
+    public Lines(ReadableByteChannel in, String name, StopRequest stop) {
         this.in = in;
         this.name = name;
         this.stop = stop;
@@ -61,7 +61,7 @@ public final class Lines {
         while (!hasEnded) {
             fill();
         }
-        stop.comesWithin(SIGNAL_LAG);
+        stop.awaitRequest(SIGNAL_LAG);
         stop.check();
         byte[] rest = Arrays.copyOfRange(buffer, start, end);
         start = end;

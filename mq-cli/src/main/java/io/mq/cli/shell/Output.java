@@ -52,7 +52,7 @@ public final class Output {
 
     /** Closes the output, to unblock a thread that is writing to a stalled reader. */
     public void abandon() {
-        Stop.wake(channel);
+        StopRequest.wake(channel);
     }
 
     private static ExitException failure(IOException e) {

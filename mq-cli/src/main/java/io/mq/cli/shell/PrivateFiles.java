@@ -50,16 +50,16 @@ public final class PrivateFiles {
         if (IS_POSIX) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
-        force(file);
+        fsync(file);
     }
 
     /** Renames a file atomically and fsyncs the target directory. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        force(to.toAbsolutePath().getParent());
+        fsync(to.toAbsolutePath().getParent());
     }
 
-    private static void force(Path path) throws IOException {
+    private static void fsync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -30,7 +30,7 @@ public record Shell(
         Map<String, String> environment,
         Path directory,
         String terminals,
-        Stop stop) {
+        StopRequest stop) {
 
     /**
      * Returns the environment of this process. Input and output are channels, because closing a channel wakes a thread
@@ -49,7 +49,7 @@ public record Shell(
                 System.getenv(),
                 Path.of(""),
                 terminals,
-                new Stop());
+                new StopRequest());
     }
 
     private static boolean isLinuxTerminal(String descriptor) {

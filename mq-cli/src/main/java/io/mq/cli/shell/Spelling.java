@@ -15,10 +15,10 @@ public final class Spelling {
 
     /** Returns the most similar word, or empty if none is similar enough. */
     public static Optional<String> nearest(String typed, Collection<String> words) {
-        int slipsMax = Math.max(1, bare(typed).length() / 3);
+        int distanceMax = Math.max(1, bare(typed).length() / 3);
         return words.stream()
-                .min(Comparator.comparingInt(word -> slips(bare(typed), bare(word))))
-                .filter(word -> slips(bare(typed), bare(word)) <= slipsMax)
+                .min(Comparator.comparingInt(word -> editDistance(bare(typed), bare(word))))
+                .filter(word -> editDistance(bare(typed), bare(word)) <= distanceMax)
                 .or(() -> words.stream()
                         .filter(word -> bare(typed).length() > 2 && bare(word).contains(bare(typed)))
                         .findFirst());
@@ -38,27 +38,27 @@ public final class Spelling {
     }
 
     /** Returns the optimal string alignment distance: the number of insertions, deletions, substitutions and swaps. */
-    private static int slips(String typed, String word) {
+    private static int editDistance(String typed, String word) {
         if (typed.length() > 2 * word.length()) {
             return typed.length();
         }
-        int[][] slips = new int[typed.length() + 1][word.length() + 1];
+        int[][] distances = new int[typed.length() + 1][word.length() + 1];
         for (int t = 0; t <= typed.length(); t++) {
             for (int w = 0; w <= word.length(); w++) {
                 if (t == 0 || w == 0) {
-                    slips[t][w] = t + w;
+                    distances[t][w] = t + w;
                     continue;
                 }
                 int wrong = typed.charAt(t - 1) == word.charAt(w - 1) ? 0 : 1;
-                slips[t][w] = Math.min(slips[t - 1][w - 1] + wrong, Math.min(slips[t - 1][w], slips[t][w - 1]) + 1);
+                distances[t][w] = Math.min(distances[t - 1][w - 1] + wrong, Math.min(distances[t - 1][w], distances[t][w - 1]) + 1);
                 if (t > 1
                         && w > 1
                         && typed.charAt(t - 1) == word.charAt(w - 2)
                         && typed.charAt(t - 2) == word.charAt(w - 1)) {
-                    slips[t][w] = Math.min(slips[t][w], slips[t - 2][w - 2] + 1);
+                    distances[t][w] = Math.min(distances[t][w], distances[t - 2][w - 2] + 1);
                 }
             }
         }
-        return slips[typed.length()][word.length()];
+        return distances[typed.length()][word.length()];
     }
 }

@@ -31,11 +31,11 @@ class ErrorMessagesTest extends WithRecordingNode {
 
     /** Responds with the problem, if one is set. The name lookup for spelling suggestions always succeeds. */
     @Override
-    protected void answer(HttpExchange exchange) throws IOException {
+    protected void respond(HttpExchange exchange) throws IOException {
         boolean succeeds = problem.isEmpty() || exchange.getRequestURI().toString().endsWith("?prefix=");
         status = succeeds ? 200 : 409;
-        answers = request -> succeeds ? "{\"topics\": [{\"name\": \"jobs\"}]}" : problem;
-        super.answer(exchange);
+        responder = request -> succeeds ? "{\"topics\": [{\"name\": \"jobs\"}]}" : problem;
+        super.respond(exchange);
     }
 
     private String errorOf(String command, String reason, Json metadata) {

@@ -47,7 +47,7 @@ class RestClientTest extends WithRecordingNode {
         Files.writeString(mq.home().resolve("two-lines"), "mq_secret\nX-Other: header\n");
         secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         secure.setHttpsConfigurator(new HttpsConfigurator(certificate.server()));
-        secure.createContext("/", this::answer);
+        secure.createContext("/", this::respond);
         secure.start();
         secureUrl = "https://127.0.0.1:" + secure.getAddress().getPort();
     }
@@ -65,7 +65,7 @@ class RestClientTest extends WithRecordingNode {
     void userSignsInOverTls() {
         describe(secureUrl, "--ca ca.pem --user=zoë --password-file password").ok();
 
-        assertThat(signedIn)
+        assertThat(authorizationHeaders)
                 .containsExactly("Basic " + Base64.getEncoder().encodeToString("zoë:naïve pass ".getBytes(UTF_8)));
     }
 
@@ -73,21 +73,21 @@ class RestClientTest extends WithRecordingNode {
     void tokenSignsInWithoutTlsOnThisMachine() {
         describe(url, "--token-file token").ok();
 
-        assertThat(signedIn).containsExactly("Bearer mq_secret");
+        assertThat(authorizationHeaders).containsExactly("Bearer mq_secret");
     }
 
     @Test
-    void nodeThatNobodyVouchesForIsToldNothing() {
+    void untrustedNodeReceivesNoRequest() {
         assertThat(describe(secureUrl, "--token-file token").failed(1)).contains("the TLS connection to " + secureUrl, "--ca");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
-    void nodeWithTheCertificateOfAnotherNameIsToldNothing() {
+    void hostNameMismatchSendsNoRequest() {
         assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem")
                         .failed(1))
                 .contains("the TLS connection to ");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     /** Addresses the test's own server by an address that the CLI does not treat as loopback. */
@@ -96,7 +96,7 @@ class RestClientTest extends WithRecordingNode {
         assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token")
                         .failed(2))
                 .contains("not sent in plain text");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @ParameterizedTest
@@ -120,7 +120,7 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
-    void strangerIsToldHowToSignIn() {
+    void unauthenticatedErrorNamesTheCredentialOptions() {
         status = 401;
 
         assertThat(describe(url, "").failed(1)).contains("401", "authenticate with --user or --token-file");
@@ -135,12 +135,12 @@ class RestClientTest extends WithRecordingNode {
     })
     void wrongSignInIsRefusedWithoutItsSecret(String options, String reason) {
         assertThat(describe(secureUrl, options).failed(2)).contains(reason).doesNotContain("secret");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
     void listHasAllPages() {
-        answers = request -> request.endsWith("pageToken=a%2B")
+        responder = request -> request.endsWith("pageToken=a%2B")
                 ? "{\"topics\": [{\"name\": \"b\"}]}"
                 : "{\"topics\": [{\"name\": \"a\"}], \"nextPageToken\": \"a+\"}";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class LinesTest {
 
-    private final Stop stop = new Stop();
+    private final StopRequest stop = new StopRequest();
 
     private List<String> read(InputStream in) {
         return Stream.generate(new Lines(Channels.newChannel(in), "the input", stop)::next)
@@ -26,7 +26,7 @@ class LinesTest {
     }
 
     @Test
-    void linesOfAnyLengthComeWithoutWhatWindowsAdds() {
+    void byteOrderMarkAndCrlfAreStripped() {
         List<String> lines = new Random(7)
                 .ints(300, 0, 18)
                 .mapToObj(bits -> "é".repeat(1 << bits) + bits)
@@ -37,7 +37,7 @@ class LinesTest {
     }
 
     @Test
-    void utf16IsRefusedWithItsCure() {
+    void utf16ErrorSuggestsIconv() {
         assertThatThrownBy(() -> read(new ByteArrayInputStream("a\n".getBytes(StandardCharsets.UTF_16))))
                 .hasMessageContaining("iconv");
     }

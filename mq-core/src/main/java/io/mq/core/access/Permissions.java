@@ -93,7 +93,7 @@ public final class Permissions {
      * Returns whether the resource is visible to the caller. Any permission implies {@code describe}, unless a rule
      * denies {@code describe}.
      */
-    public boolean allowSight(Kind kind, String name) {
+    public boolean isVisible(Kind kind, String name) {
         if (allow(Operation.DESCRIBE, kind, name)) {
             return true;
         }

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  *
  * @param bounds the maximum for each kind of limit; a missing key means unlimited
  */
-public record Quota(Subject subject, Map<Bound, Long> bounds) {
+public record Quota(Subject subject, Map<QuotaLimit, Long> bounds) {
 
     private static final String SUBJECT = "subject";
     private static final String NAME = "name";
@@ -20,7 +20,7 @@ public record Quota(Subject subject, Map<Bound, Long> bounds) {
     }
 
     /** Returns the maximum, or empty if this quota does not set the given limit. */
-    public OptionalLong max(Bound bound) {
+    public OptionalLong max(QuotaLimit bound) {
         Long max = bounds.get(bound);
         return max == null ? OptionalLong.empty() : OptionalLong.of(max);
     }
@@ -35,8 +35,8 @@ public record Quota(Subject subject, Map<Bound, Long> bounds) {
 
     static Quota of(AccessEntry entry) {
         Map<String, String> fields = entry.fields();
-        Map<Bound, Long> bounds = new EnumMap<>(Bound.class);
-        for (Bound bound : Bound.values()) {
+        Map<QuotaLimit, Long> bounds = new EnumMap<>(QuotaLimit.class);
+        for (QuotaLimit bound : QuotaLimit.values()) {
             String max = fields.get(bound.storedName());
             if (max != null) {
                 bounds.put(bound, Long.valueOf(max));
@@ -50,7 +50,7 @@ public record Quota(Subject subject, Map<Bound, Long> bounds) {
      * restrict a user.
      */
     Quota or(Quota other) {
-        Map<Bound, Long> greater = new EnumMap<>(Bound.class);
+        Map<QuotaLimit, Long> greater = new EnumMap<>(QuotaLimit.class);
         bounds.forEach((bound, max) -> other.max(bound).ifPresent(its -> greater.put(bound, Math.max(max, its))));
         return new Quota(subject, greater);
     }

@@ -55,7 +55,7 @@ public final class Backlog {
     private final Slots slots;
     private final KeyOrder order;
     private final RedriveJob job;
-    private final Brake brake = new Brake();
+    private final CircuitBreaker circuitBreaker = new CircuitBreaker();
     private final History history = new History();
     private final Transitions transitions;
     private long next;
@@ -75,9 +75,9 @@ public final class Backlog {
      * @param heldMax the {@link Granted#heldMax} of the first ready message
      * @param isDue whether a lease, delay or TTL may have run out, or a redrive has messages to return
      */
-    public record Outlook(
+    public record BacklogSummary(
             long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
-        public boolean isBraked() {
+        public boolean isCircuitOpen() {
             return allowance < Integer.MAX_VALUE;
         }
     }
@@ -87,7 +87,7 @@ public final class Backlog {
         this.slots = slots;
         this.order = new KeyOrder(slots);
         this.job = new RedriveJob(slots);
-        this.transitions = new Transitions(slots, order, brake, history, job);
+        this.transitions = new Transitions(slots, order, circuitBreaker, history, job);
     }
 
     public static Backlog beginning(QueueId id, long offset) {
@@ -105,8 +105,8 @@ public final class Backlog {
     public synchronized List<List<Granted>> lease(LeaseCommand command) {
         admit(command.admission());
         transitions.passTime(command.now(), command.retries());
-        return command.wants().stream()
-                .map(want -> transitions.grant(want, command))
+        return command.demands().stream()
+                .map(demand -> transitions.grant(demand, command))
                 .toList();
     }
 
@@ -119,10 +119,10 @@ public final class Backlog {
             if (arrival.offset() >= next) {
                 passTo(arrival.offset(), DeliveryState.FILTERED);
                 Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
-                Notes notes = arrival.ttlMillis() == 0
-                        ? Notes.NONE
-                        : Notes.expiring(arrival.appendedAt() + arrival.ttlMillis());
-                order.add(slot, notes);
+                MessageAttributes attributes = arrival.ttlMillis() == 0
+                        ? MessageAttributes.NONE
+                        : MessageAttributes.expiring(arrival.appendedAt() + arrival.ttlMillis());
+                order.add(slot, attributes);
             }
         }
         passTo(admission.to(), DeliveryState.FILTERED);
@@ -134,8 +134,8 @@ public final class Backlog {
     }
 
     public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
-        return command.verdicts().stream()
-                .map(verdict -> transitions.settle(verdict, command.now(), command.retries()))
+        return command.settlements().stream()
+                .map(settlement -> transitions.settle(settlement, command.now(), command.retries()))
                 .toList();
     }
 
@@ -146,7 +146,7 @@ public final class Backlog {
     public synchronized int redrive(RedriveCommand command) {
         job.steer(command);
         if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) {
-            brake.release();
+            circuitBreaker.release();
         }
         job.take(command.now()).forEach(transitions::revive);
         return (int) job.progress().remaining();
@@ -166,14 +166,14 @@ public final class Backlog {
         }
         boolean isContent = slot.content(id.partition()).equals(source.content());
         return switch (purpose) {
-            case BURY -> isContent && slot.status == Status.UNBURIED;
+            case DEAD_LETTER -> isContent && slot.status == Status.DEAD_LETTER_PENDING;
             case EDIT -> isContent && slot.status.isEditable();
             case KEEP -> isContent || isOriginal(slot, source);
         };
     }
 
     private static boolean isOriginal(Slot slot, Source source) {
-        return slot.notes().original().equals(Optional.of(source.content()));
+        return slot.attributes().original().equals(Optional.of(source.content()));
     }
 
     /**
@@ -190,17 +190,17 @@ public final class Backlog {
             }
             Slot slot = slots.find(source.offset());
             if (isOriginal(slot, source)) {
-                slots.note(slot, slot.notes().originalAt(copy));
+                slots.note(slot, slot.attributes().originalAt(copy));
                 continue;
             }
             slot.bytes = source.bytes();
             switch (command.purpose()) {
-                case BURY -> {
-                    slots.change(slot, Status.BURIED, slot.time);
-                    slots.note(slot, slot.notes().buried(copy));
+                case DEAD_LETTER -> {
+                    slots.change(slot, Status.DEAD_LETTERED, slot.time);
+                    slots.note(slot, slot.attributes().deadLettered(copy));
                 }
-                case EDIT -> slots.note(slot, slot.notes().edited(source.content(), copy));
-                case KEEP -> slots.note(slot, slot.notes().contentAt(copy));
+                case EDIT -> slots.note(slot, slot.attributes().edited(source.content(), copy));
+                case KEEP -> slots.note(slot, slot.attributes().contentAt(copy));
             }
         }
     }
@@ -216,7 +216,7 @@ public final class Backlog {
                 .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
         passTo(offset, DeliveryState.SKIPPED);
         history.forgetFrom(offset);
-        brake.release();
+        circuitBreaker.release();
         next = offset;
     }
 
@@ -263,7 +263,7 @@ public final class Backlog {
             if (content.isBefore(log, start) && needsRecord(slot)) {
                 needs.accept(new Need(slot, content));
             }
-            slot.notes()
+            slot.attributes()
                     .original()
                     .filter(original -> original.isBefore(log, start))
                     .ifPresent(original -> needs.accept(new Need(slot, original)));
@@ -275,8 +275,8 @@ public final class Backlog {
      * dropped together with its dead letter.
      */
     private boolean goesWith(Slot slot, PartitionId log, long start) {
-        return slot.status == Status.BURIED
-                ? slot.notes().deadLetter().orElseThrow().isBefore(log, start)
+        return slot.status == Status.DEAD_LETTERED
+                ? slot.attributes().deadLetter().orElseThrow().isBefore(log, start)
                 : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
     }
 
@@ -285,12 +285,12 @@ public final class Backlog {
      * groups, messages that no consumer has tried.
      */
     private boolean needsRecord(Slot slot) {
-        return slot.notes().copy().isPresent()
+        return slot.attributes().copy().isPresent()
                 || switch (slot.status) {
                     case READY -> slot.attempts > 0;
                     case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
-                    case LEASED, DELAYED, PARKED, UNBURIED -> true;
-                    case BURIED -> false;
+                    case LEASED, DELAYED, PARKED, DEAD_LETTER_PENDING -> true;
+                    case DEAD_LETTERED -> false;
                 };
     }
 
@@ -316,11 +316,11 @@ public final class Backlog {
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
         slots.all()
-                .filter(slot -> slot.notes()
+                .filter(slot -> slot.attributes()
                         .deadLetter()
-                        .filter(letter -> letter.log().equals(log))
+                        .filter(deadLetter -> deadLetter.log().equals(log))
                         .isPresent())
-                .forEach(slot -> slots.note(slot, slot.notes().withoutDeadLetters(log)));
+                .forEach(slot -> slots.note(slot, slot.attributes().withoutDeadLetters(log)));
     }
 
     // --- views ---
@@ -338,19 +338,19 @@ public final class Backlog {
                 .map(this::itemOf);
     }
 
-    public synchronized Outlook outlook(long now, RetryPolicy retries) {
+    public synchronized BacklogSummary summary(long now, RetryPolicy retries) {
         Slot first = slots.first(Status.READY);
         int open = 0;
         for (Status status : UNSETTLED) {
             open += slots.count(status);
         }
-        return new Outlook(
+        return new BacklogSummary(
                 next,
                 slots.count(Status.READY),
                 slots.count(Status.LEASED),
                 slots.count(Status.BLOCKED),
                 open,
-                brake.allowance(retries, now),
+                circuitBreaker.allowance(retries, now),
                 first == null ? Integer.MAX_VALUE : first.heldMax(retries),
                 slots.mayBeDue(now) || job.allowance(now) > 0);
     }
@@ -375,7 +375,7 @@ public final class Backlog {
                         Optional.empty(),
                         OptionalLong.of(first.offset),
                         new Place(id.partition(), arrival.offset()),
-                        Notes.NONE));
+                        MessageAttributes.NONE));
     }
 
     public synchronized List<Item> list(Status status, long fromOffset, int max) {
@@ -403,7 +403,7 @@ public final class Backlog {
                 Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
                 slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
                 content,
-                slot.notes());
+                slot.attributes());
     }
 
     /**
@@ -439,7 +439,7 @@ public final class Backlog {
     public synchronized Footprint footprint() {
         int fixedBytes = EMPTY_HEAP_BYTES + (slots.isEmpty() ? 0 : MAPS_HEAP_BYTES);
         return slots.footprint()
-                .plus(Footprint.of(fixedBytes + order.heapBytes() + history.heapBytes() + brake.heapBytes()));
+                .plus(Footprint.of(fixedBytes + order.heapBytes() + history.heapBytes() + circuitBreaker.heapBytes()));
     }
 
     /** Runs several reads under the backlog's lock, so that they see a consistent state. */
@@ -455,7 +455,7 @@ public final class Backlog {
         pages.put(HEAD, Optional.of(Packer.pack(out -> {
             out.add(next);
             history.pack(out);
-            brake.pack(out);
+            circuitBreaker.pack(out);
             job.pack(out);
         })));
         return pages;
@@ -477,7 +477,7 @@ public final class Backlog {
         Unpacker head = new Unpacker(pages.get(HEAD).duplicate());
         backlog.next = head.nextLong();
         backlog.history.load(head);
-        backlog.brake.load(head);
+        backlog.circuitBreaker.load(head);
         backlog.job.load(head);
         return backlog;
     }

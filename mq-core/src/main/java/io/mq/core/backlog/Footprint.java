@@ -14,7 +14,7 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
 
     /** The maximum number of heap bytes that one more message adds. */
     public static final int MESSAGE_BYTES_MAX =
-            Slot.HEAP_BYTES + CompactNotes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + Brake.KEY_HEAP_BYTES;
+            Slot.HEAP_BYTES + CompactAttributes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + CircuitBreaker.KEY_HEAP_BYTES;
 
     /** The maximum number of additional heap bytes that the first message of a queue adds. */
     public static final int QUEUE_BYTES_MAX =
@@ -26,7 +26,7 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
 
     /** Returns the maximum footprint of one more failure reason. */
     public static Footprint ofReason(String reason) {
-        long bytes = SharedValues.ENTRY_HEAP_BYTES + Notes.HEAP_BYTES + 2L * reason.length();
+        long bytes = SharedValues.ENTRY_HEAP_BYTES + MessageAttributes.HEAP_BYTES + 2L * reason.length();
         return new Footprint(bytes, bytes, bytes + 2L * reason.length(), 2L * reason.length());
     }
 

@@ -23,4 +23,4 @@ public record Item(
         Optional<Lease> lease,
         OptionalLong behind,
         Place content,
-        Notes notes) {}
+        MessageAttributes attributes) {}

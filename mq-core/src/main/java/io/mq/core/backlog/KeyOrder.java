@@ -13,11 +13,11 @@ final class KeyOrder {
     private static final int MEMBER_HEAP_BYTES = 80;
 
     private final Slots slots;
-    private final ShrinkingMap<Long, Line> byKey = new ShrinkingMap<>();
+    private final ShrinkingMap<Long, KeyChain> byKey = new ShrinkingMap<>();
     private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
 
     /** A linked list of the slots that share a key, in offset order. */
-    private static final class Line {
+    private static final class KeyChain {
         Slot first;
         Slot last;
         int leased;
@@ -42,8 +42,8 @@ final class KeyOrder {
         });
     }
 
-    void add(Slot slot, Notes notes) {
-        slots.add(slot, notes);
+    void add(Slot slot, MessageAttributes attributes) {
+        slots.add(slot, attributes);
         link(slot);
         queueUp(slot);
     }
@@ -87,7 +87,7 @@ final class KeyOrder {
     }
 
     private void takeBackAfter(Slot failed) {
-        Line line = byKey.get(failed.key);
+        KeyChain line = byKey.get(failed.key);
         for (Slot later = failed.nextOfKey; later != null && line.leased > 0; later = later.nextOfKey) {
             if (later.status == Status.LEASED) {
                 countLease(later, -1);
@@ -98,7 +98,7 @@ final class KeyOrder {
     }
 
     private void unblock(long key) {
-        Line line = byKey.get(key);
+        KeyChain line = byKey.get(key);
         if (line != null && line.leased == 0 && line.first.status == Status.BLOCKED) {
             slots.change(line.first, Status.READY, 0);
         }
@@ -124,9 +124,9 @@ final class KeyOrder {
         if (slot.key == Slot.NO_KEY) {
             return;
         }
-        Line line = byKey.get(slot.key);
+        KeyChain line = byKey.get(slot.key);
         if (line == null) {
-            line = new Line();
+            line = new KeyChain();
             byKey.put(slot.key, line);
         }
         Slot before = before(line, slot);
@@ -142,7 +142,7 @@ final class KeyOrder {
         if (slot.key == Slot.NO_KEY) {
             return;
         }
-        Line line = byKey.get(slot.key);
+        KeyChain line = byKey.get(slot.key);
         connect(line, before(line, slot), slot.nextOfKey);
         slot.nextOfKey = null;
         if (line.first == null) {
@@ -151,7 +151,7 @@ final class KeyOrder {
     }
 
     /** Links two slots as neighbors. A null argument stands for the start or the end of the list. */
-    private static void connect(Line line, Slot before, Slot after) {
+    private static void connect(KeyChain line, Slot before, Slot after) {
         line.recent = before;
         if (before == null) {
             line.first = after;
@@ -163,7 +163,7 @@ final class KeyOrder {
         }
     }
 
-    private static Slot before(Line line, Slot slot) {
+    private static Slot before(KeyChain line, Slot slot) {
         if (line.last == null || line.last.offset < slot.offset) {
             return line.last;
         }

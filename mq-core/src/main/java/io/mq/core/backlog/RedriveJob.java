@@ -73,7 +73,7 @@ final class RedriveJob {
                 .orElseGet(slots::all);
         named.filter(slot -> slot.status.isSetAside() && !slot.isSelected()).forEach(slot -> {
             floor = selected++ == 0 ? slot.offset : Math.min(floor, slot.offset);
-            slots.note(slot, slot.notes().selected(true));
+            slots.note(slot, slot.attributes().selected(true));
         });
         state = selected == 0 ? State.FINISHED : State.RUNNING;
         long jobNanos = TimeUnit.SECONDS.toNanos(Math.max(command.jobMessages(), selected)) / command.perSecond();
@@ -110,7 +110,7 @@ final class RedriveJob {
             return;
         }
         selected--;
-        slots.note(slot, slot.notes().selected(false));
+        slots.note(slot, slot.attributes().selected(false));
         if (selected == 0 && state != State.CANCELLED) {
             state = State.FINISHED;
         }

@@ -48,7 +48,7 @@ final class Slot {
     Hold hold;
 
     /** Null if the message has no notes. */
-    CompactNotes compactNotes;
+    CompactAttributes compactNotes;
 
     /** The next slot with the same key, or null if there is none. */
     Slot nextOfKey;
@@ -60,8 +60,8 @@ final class Slot {
         this.bytes = bytes;
     }
 
-    Notes notes() {
-        return compactNotes == null ? Notes.NONE : compactNotes.expand();
+    MessageAttributes attributes() {
+        return compactNotes == null ? MessageAttributes.NONE : compactNotes.expand();
     }
 
     long expiresAt() {
@@ -78,15 +78,15 @@ final class Slot {
             case LEASED -> time;
             case DELAYED -> Math.min(time, expiresAt());
             case READY, BLOCKED -> expiresAt();
-            case PARKED, UNBURIED, BURIED -> Expiry.NEVER;
+            case PARKED, DEAD_LETTER_PENDING, DEAD_LETTERED -> Expiry.NEVER;
         };
     }
 
     /** Returns the location of the message's current record: a copy, the dead letter or the original. */
     Place content(PartitionId partition) {
-        Notes notes = notes();
-        return notes.copy()
-                .or(() -> notes.deadLetter().filter(letter -> status == Status.BURIED))
+        MessageAttributes attributes = attributes();
+        return attributes.copy()
+                .or(() -> attributes.deadLetter().filter(deadLetter -> status == Status.DEAD_LETTERED))
                 .orElseGet(() -> new Place(partition, offset));
     }
 
@@ -137,7 +137,7 @@ final class Slot {
                 ? before.hold
                 : in.nextOptional(() -> new Hold(Lease.unpack(in), in.nextInt()))
                         .orElse(null);
-        slots.add(slot, in.nextOptional(() -> Notes.unpack(in)).orElse(Notes.NONE));
+        slots.add(slot, in.nextOptional(() -> MessageAttributes.unpack(in)).orElse(MessageAttributes.NONE));
         slots.hold(slot, hold);
         return slot;
     }

@@ -47,8 +47,8 @@ final class Slots {
     private Page recent;
 
     private final SharedValues<Slot.Hold> holds = new SharedValues<>(Slot.Hold::heapBytes);
-    private final SharedValues<Notes> notesWithReason = new SharedValues<>(Notes::heapBytes);
-    private final SharedValues<Notes> otherNotes = new SharedValues<>(Notes::heapBytes);
+    private final SharedValues<MessageAttributes> notesWithReason = new SharedValues<>(MessageAttributes::heapBytes);
+    private final SharedValues<MessageAttributes> otherNotes = new SharedValues<>(MessageAttributes::heapBytes);
     private int size;
     private int withNotes;
     private long notesBytes;
@@ -96,9 +96,9 @@ final class Slots {
         }
     }
 
-    void add(Slot slot, Notes notes) {
+    void add(Slot slot, MessageAttributes attributes) {
         size++;
-        replaceNotes(slot, notes);
+        replaceAttributes(slot, attributes);
         Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, Page::new);
         page.slots.add(page.indexOf(slot.offset), slot);
         enter(page, slot);
@@ -109,7 +109,7 @@ final class Slots {
         page.slots.remove(page.indexOf(slot.offset));
         count(page, slot, -1);
         size--;
-        replaceNotes(slot, Notes.NONE);
+        replaceAttributes(slot, MessageAttributes.NONE);
         hold(slot, null);
         if (page.slots.isEmpty()) {
             pages.remove(page.number);
@@ -125,19 +125,19 @@ final class Slots {
         enter(page, slot);
     }
 
-    void note(Slot slot, Notes notes) {
-        replaceNotes(slot, notes);
+    void note(Slot slot, MessageAttributes attributes) {
+        replaceAttributes(slot, attributes);
         change(slot, slot.status, slot.time);
     }
 
-    private void replaceNotes(Slot slot, Notes notes) {
-        CompactNotes before = slot.compactNotes;
+    private void replaceAttributes(Slot slot, MessageAttributes attributes) {
+        CompactAttributes before = slot.compactNotes;
         slot.compactNotes = null;
-        if (!notes.isEmpty()) {
-            slot.compactNotes = CompactNotes.of(notes, sharedOf(notes)::acquire);
+        if (!attributes.isEmpty()) {
+            slot.compactNotes = CompactAttributes.of(attributes, sharedOf(attributes)::acquire);
             withNotes++;
             notesBytes += slot.compactNotes.heapBytes();
-            reasonChars += notes.reason().length();
+            reasonChars += attributes.reason().length();
         }
         if (before != null) {
             sharedOf(before.common).release(before.common);
@@ -147,8 +147,8 @@ final class Slots {
         }
     }
 
-    private SharedValues<Notes> sharedOf(Notes notes) {
-        return notes.reason().isEmpty() ? otherNotes : notesWithReason;
+    private SharedValues<MessageAttributes> sharedOf(MessageAttributes attributes) {
+        return attributes.reason().isEmpty() ? otherNotes : notesWithReason;
     }
 
     /**
@@ -285,8 +285,8 @@ final class Slots {
                 + holds.heapBytes()
                 + notesWithReason.heapBytes()
                 + otherNotes.heapBytes();
-        long growth = (long) (size - withNotes) * CompactNotes.HEAP_BYTES
-                + (long) Math.min(size, Brake.KEYS) * Brake.KEY_HEAP_BYTES
+        long growth = (long) (size - withNotes) * CompactAttributes.HEAP_BYTES
+                + (long) Math.min(size, CircuitBreaker.KEYS) * CircuitBreaker.KEY_HEAP_BYTES
                 + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
         // A serialized page repeats a shared reason for each slot.
         long packedReasons = 2 * reasonChars;

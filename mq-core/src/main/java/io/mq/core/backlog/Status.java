@@ -10,8 +10,8 @@ public enum Status {
     BLOCKED(DeliveryState.BLOCKED),
     PARKED(DeliveryState.PARKED),
     /** Dead, but not yet copied to the dead-letter topic. */
-    UNBURIED(DeliveryState.DEAD),
-    BURIED(DeliveryState.DEAD);
+    DEAD_LETTER_PENDING(DeliveryState.DEAD),
+    DEAD_LETTERED(DeliveryState.DEAD);
 
     private final DeliveryState shown;
 
@@ -37,6 +37,6 @@ public enum Status {
      * holds the original content.
      */
     public boolean isEditable() {
-        return this == PARKED || this == BURIED;
+        return this == PARKED || this == DEAD_LETTERED;
     }
 }

@@ -2,8 +2,8 @@ package io.mq.core.backlog;
 
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.Want;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import java.time.Duration;
@@ -21,22 +21,22 @@ final class Transitions {
 
     private final Slots slots;
     private final KeyOrder order;
-    private final Brake brake;
+    private final CircuitBreaker circuitBreaker;
     private final History history;
     private final RedriveJob job;
 
-    Transitions(Slots slots, KeyOrder order, Brake brake, History history, RedriveJob job) {
+    Transitions(Slots slots, KeyOrder order, CircuitBreaker circuitBreaker, History history, RedriveJob job) {
         this.slots = slots;
         this.order = order;
-        this.brake = brake;
+        this.circuitBreaker = circuitBreaker;
         this.history = history;
         this.job = job;
     }
 
-    List<Granted> grant(Want want, LeaseCommand command) {
+    List<Granted> grant(LeaseDemand demand, LeaseCommand command) {
         RetryPolicy retries = command.retries();
-        List<Slot> picked = Pick.from(slots, want, retries, brake.allowance(retries, command.now()));
-        Slot.Hold hold = new Slot.Hold(want.lease(), want.held() + picked.size());
+        List<Slot> picked = LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()));
+        Slot.Hold hold = new Slot.Hold(demand.lease(), demand.held() + picked.size());
         List<Granted> granted = new ArrayList<>(picked.size());
         for (Slot slot : picked) {
             granted.add(new Granted(
@@ -47,8 +47,8 @@ final class Transitions {
                     slot.attempts + 1,
                     slot.heldMax(retries),
                     slot.isAtLastRetry(retries)));
-            order.lease(slot, hold, command.now() + want.lease().millis());
-            brake.leased(retries, command.now());
+            order.lease(slot, hold, command.now() + demand.lease().millis());
+            circuitBreaker.leased(retries, command.now());
         }
         return granted;
     }
@@ -69,16 +69,16 @@ final class Transitions {
         if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
             end(slot, DeliveryState.EXPIRED);
         } else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) {
-            giveUp(slot, Cause.LEASE_EXPIRED, slot.notes().reason(), now, retries);
+            giveUp(slot, Cause.LEASE_EXPIRED, slot.attributes().reason(), now, retries);
         } else {
             order.queueUp(slot);
         }
     }
 
-    Optional<DeliveryState> settle(Verdict verdict, long now, RetryPolicy retries) {
-        Slot slot = slots.find(verdict.offset());
-        return slot != null && applies(verdict, slot)
-                ? Optional.of(apply(verdict, slot, now, retries))
+    Optional<DeliveryState> settle(MessageSettlement settlement, long now, RetryPolicy retries) {
+        Slot slot = slots.find(settlement.offset());
+        return slot != null && applies(settlement, slot)
+                ? Optional.of(apply(settlement, slot, now, retries))
                 : Optional.empty();
     }
 
@@ -86,9 +86,9 @@ final class Transitions {
      * Returns whether a settlement is valid for the slot. An expired lease can still ack until the message is leased
      * again, so that work that finished late is not repeated.
      */
-    private static boolean applies(Verdict verdict, Slot slot) {
-        boolean isNewest = slot.hold != null && slot.hold.lease().id() == verdict.leaseId();
-        return switch (verdict.verb()) {
+    private static boolean applies(MessageSettlement settlement, Slot slot) {
+        boolean isNewest = slot.hold != null && slot.hold.lease().id() == settlement.leaseId();
+        return switch (settlement.action()) {
             case ACK -> isNewest;
             case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
             case COMMIT -> slot.hold != null;
@@ -99,51 +99,51 @@ final class Transitions {
         };
     }
 
-    private DeliveryState apply(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
-        return switch (verdict.verb()) {
+    private DeliveryState apply(MessageSettlement settlement, Slot slot, long now, RetryPolicy retries) {
+        return switch (settlement.action()) {
             case ACK, COMMIT -> {
-                brake.succeeded(slot, retries);
+                circuitBreaker.succeeded(slot, retries);
                 yield end(slot, DeliveryState.DONE);
             }
             case RELEASE -> release(slot);
-            case NACK -> nack(verdict, slot, now, retries);
+            case NACK -> nack(settlement, slot, now, retries);
             case REJECT -> {
                 slot.attempts++;
-                yield giveUp(slot, Cause.REJECTED, verdict.reason(), now, retries);
+                yield giveUp(slot, Cause.REJECTED, settlement.reason(), now, retries);
             }
             case RENEW -> {
                 slots.change(
                         slot,
                         Status.LEASED,
                         now
-                                + verdict.delay()
+                                + settlement.delay()
                                         .map(Duration::toMillis)
                                         .orElse(slot.hold.lease().millis()));
                 yield DeliveryState.LEASED;
             }
-            case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), verdict.reason());
+            case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), settlement.reason());
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
-            case FREE -> slot.notes().cause().isPresent() ? revive(slot) : release(slot);
+            case FREE -> slot.attributes().cause().isPresent() ? revive(slot) : release(slot);
             case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
 
-    private DeliveryState nack(Verdict verdict, Slot slot, long now, RetryPolicy retries) {
+    private DeliveryState nack(MessageSettlement settlement, Slot slot, long now, RetryPolicy retries) {
         if (++slot.attempts >= retries.maxAttempts()) {
-            return giveUp(slot, Cause.ATTEMPTS_EXHAUSTED, verdict.reason(), now, retries);
+            return giveUp(slot, Cause.ATTEMPTS_EXHAUSTED, settlement.reason(), now, retries);
         }
-        long dice = verdict.leaseId() + slot.offset * 7919;
+        long dice = settlement.leaseId() + slot.offset * 7919;
         long delay =
-                verdict.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, dice));
-        setAside(slot, Status.DELAYED, now + delay, Optional.empty(), verdict.reason());
+                settlement.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, dice));
+        setAside(slot, Status.DELAYED, now + delay, Optional.empty(), settlement.reason());
         return delay == 0 ? release(slot) : DeliveryState.DELAYED;
     }
 
     private DeliveryState giveUp(Slot slot, Cause cause, String reason, long now, RetryPolicy retries) {
-        brake.failed(slot);
+        circuitBreaker.failed(slot);
         boolean parks = cause != Cause.REJECTED && retries.afterLastAttempt() == RetryPolicy.AfterLastAttempt.PARK_KEY;
-        return setAside(slot, parks ? Status.PARKED : Status.UNBURIED, now, Optional.of(cause), reason);
+        return setAside(slot, parks ? Status.PARKED : Status.DEAD_LETTER_PENDING, now, Optional.of(cause), reason);
     }
 
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
@@ -151,7 +151,7 @@ final class Transitions {
         slots.hold(slot, null);
         // Retried messages have a lower limit, to leave space for the more important reasons of permanent failures.
         boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
-        slots.note(slot, slot.notes().failed(cause, hasRoom ? reason : ""));
+        slots.note(slot, slot.attributes().failed(cause, hasRoom ? reason : ""));
         return status.shown();
     }
 
@@ -166,7 +166,7 @@ final class Transitions {
     DeliveryState revive(Slot slot) {
         release(slot);
         slot.attempts = 0;
-        slots.note(slot, slot.notes().revived());
+        slots.note(slot, slot.attributes().revived());
         return slot.status.shown();
     }
 

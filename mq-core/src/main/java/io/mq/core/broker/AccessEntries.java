@@ -3,7 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.command.DeleteAccessEntryCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ public final class AccessEntries {
      * 0.3.0 node cannot read such entries.
      */
     public boolean keepsFilterScopes() {
-        return catalog.hasLevel(Levels.RELEASE_0_4);
+        return catalog.hasLevel(FeatureLevels.RELEASE_0_4);
     }
 
     public boolean hasFilter(String group) {

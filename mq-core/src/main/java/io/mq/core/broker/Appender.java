@@ -7,7 +7,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.Due;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
@@ -29,10 +29,10 @@ final class Appender {
 
     private final Shards shards;
     private final StateMemory queueMemory;
-    private final BatchSealer sealer;
+    private final BatchEncryptor encryptor;
     private final Durability strongest;
     private final DiskSpace diskSpace;
-    private final Figures figures;
+    private final TrafficCounters counters;
     private final BrokerListener listener;
     private final InstantSource clock;
     private final LongSupplier nanoClock;
@@ -41,19 +41,19 @@ final class Appender {
     Appender(
             Shards shards,
             StateMemory queueMemory,
-            BatchSealer sealer,
+            BatchEncryptor encryptor,
             Durability strongest,
             DiskSpace diskSpace,
-            Figures figures,
+            TrafficCounters counters,
             BrokerListener listener,
             InstantSource clock,
             LongSupplier nanoClock) {
         this.shards = shards;
         this.queueMemory = queueMemory;
-        this.sealer = sealer;
+        this.encryptor = encryptor;
         this.strongest = strongest;
         this.diskSpace = diskSpace;
-        this.figures = figures;
+        this.counters = counters;
         this.listener = listener;
         this.clock = clock;
         this.nanoClock = nanoClock;
@@ -85,9 +85,9 @@ final class Appender {
         int size = batch.sizeInBytes();
         Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
         if (!delay.isZero()) {
-            queueMemory.requireRoomToSchedule();
+            queueMemory.requireMemoryToSchedule();
         }
-        PartitionId log = delay.isZero() ? partition : partition.side(Lane.of(delay));
+        PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
         RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
         Journal journal = shards.of(topic, partition.partition()).journal();
         CompletableFuture<AppendCommand.Appended> appending = delay.isZero()
@@ -96,7 +96,7 @@ final class Appender {
                         .thenApply(offset -> new AppendCommand.Appended(offset, false));
         return appending.thenApply(appended -> {
             if (!appended.isDuplicate()) {
-                figures.of(topic).published(count, size);
+                counters.of(topic).published(count, size);
                 listener.published(count, size, nanoClock.getAsLong() - startNanos);
             }
             return log.isSide()
@@ -139,7 +139,7 @@ final class Appender {
 
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
         batch.stampAppendTime(nowMillis);
-        RecordBatch stored = sealer.seal(shards.of(topic, log.main().partition()), log, batch);
+        RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
         diskSpace.take(stored.sizeInBytes());
         return stored;
     }

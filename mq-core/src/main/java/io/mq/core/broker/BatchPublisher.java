@@ -61,7 +61,7 @@ public final class BatchPublisher {
      *
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
-    public CompletableFuture<Start> start(ProducerOpening opening) {
+    public CompletableFuture<Start> start(ProducerOpenRequest opening) {
         return shards.withTopic(opening.topic(), topic -> {
             CompletableFuture<Opened> opened = opening.producerId() == 0
                     ? CompletableFuture.completedFuture(new Opened(0, Map.of()))
@@ -98,7 +98,7 @@ public final class BatchPublisher {
     private CompletableFuture<Published> publish(
             Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
         appender.requireAvailable(durability);
-        requireSound(topic, batch);
+        requireValid(topic, batch);
         PartitionId partition = partition(topic, wanted, batch);
         if (batch.producerId() != 0) {
             requireRoomFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
@@ -106,7 +106,7 @@ public final class BatchPublisher {
         return appender.append(topic, partition, batch, due);
     }
 
-    private void requireSound(Topic topic, RecordBatch batch) {
+    private void requireValid(Topic topic, RecordBatch batch) {
         if (batch.sizeInBytes() > limits.batchBytesMax()) {
             throw refused(
                     "batch: found %d bytes, at most %d are allowed; send smaller batches or raise mq.limits.message-bytes-max"
@@ -114,18 +114,18 @@ public final class BatchPublisher {
         }
         int recordBytesMax = limits.messageBytesMax(topic) + RECORD_OVERHEAD_BYTES;
         try {
-            batch.requireSound(recordBytesMax, limits.batchBytesMax());
+            batch.requireValid(recordBytesMax, limits.batchBytesMax());
         } catch (InvalidBatchException e) {
             throw refused("batch." + e.getMessage());
         }
         if (topic.config().validateCompressed().orElse(false)) {
-            requireSoundRestored(topic, batch, recordBytesMax);
+            requireValidDecompressed(topic, batch, recordBytesMax);
         }
     }
 
-    private void requireSoundRestored(Topic topic, RecordBatch batch, int recordBytesMax) {
+    private void requireValidDecompressed(Topic topic, RecordBatch batch, int recordBytesMax) {
         try {
-            batch.requireSoundRestored(recordBytesMax, regionBuffers);
+            batch.requireValidDecompressed(recordBytesMax, regionBuffers);
         } catch (InvalidBatchException e) {
             throw refused(
                     "batch.%s; topic '%s' validates compressed batches: send an encoded mq.Records, compressed as one LZ4 block or ZSTD frame, with its count and uncompressed_size"

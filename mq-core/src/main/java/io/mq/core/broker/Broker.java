@@ -44,7 +44,7 @@ public final class Broker implements Closeable {
     private final Topics topics;
     private final Publisher publisher;
     private final BatchPublisher batchPublisher;
-    private final Reader reader;
+    private final MessageFetcher reader;
     private final Searches searches;
     private final Sampler sampler;
     private final Groups groups;
@@ -55,7 +55,7 @@ public final class Broker implements Closeable {
     private final Shredder shredder;
     private final Leadership leadership;
     private final ClusterOperations cluster;
-    private final Optional<ClusterSeat> seat;
+    private final Optional<NodeMembership> membership;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -67,7 +67,7 @@ public final class Broker implements Closeable {
             Topics topics,
             Publisher publisher,
             BatchPublisher batchPublisher,
-            Reader reader,
+            MessageFetcher reader,
             Searches searches,
             Sampler sampler,
             Groups groups,
@@ -78,7 +78,7 @@ public final class Broker implements Closeable {
             Shredder shredder,
             Leadership leadership,
             ClusterOperations cluster,
-            Optional<ClusterSeat> seat) {
+            Optional<NodeMembership> membership) {
         this.directory = directory;
         this.shards = shards;
         this.threads = threads;
@@ -97,7 +97,7 @@ public final class Broker implements Closeable {
         this.shredder = shredder;
         this.leadership = leadership;
         this.cluster = cluster;
-        this.seat = seat;
+        this.membership = membership;
     }
 
     /**
@@ -115,8 +115,8 @@ public final class Broker implements Closeable {
      * used by a single node, its data becomes the cluster's initial state.
      */
     public static Broker open(
-            BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, ClusterSeat seat) {
-        return BrokerAssembly.open(config, platform, stores, Optional.of(seat));
+            BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, NodeMembership membership) {
+        return BrokerAssembly.open(config, platform, stores, Optional.of(membership));
     }
 
     public MemoryBudget memory() {
@@ -135,7 +135,7 @@ public final class Broker implements Closeable {
         return batchPublisher;
     }
 
-    public Reader reader() {
+    public MessageFetcher reader() {
         return reader;
     }
 
@@ -200,8 +200,8 @@ public final class Broker implements Closeable {
      *
      * @param name the group name, or the topic name for a consumer without a group
      */
-    public Leadership home(String name) {
-        return shards.home(name).leadership();
+    public Leadership groupCoordinator(String name) {
+        return shards.coordinatorShard(name).leadership();
     }
 
     /**
@@ -224,8 +224,8 @@ public final class Broker implements Closeable {
      * Returns whether this node delivers all partitions to its consumers from its own replicas, and contacts the group
      * coordinator only for the assignment.
      */
-    public boolean feedsConsumers() {
-        return takesMessagesAnywhere() && consumers.feedsAll();
+    public boolean servesFetchSessions() {
+        return takesMessagesAnywhere() && consumers.servesAllShards();
     }
 
     /**
@@ -234,7 +234,7 @@ public final class Broker implements Closeable {
      */
     public boolean takesMessagesAnywhere() {
         return shards.count() > 1
-                && seat.filter(ClusterSeat::isMember).isPresent()
+                && membership.filter(NodeMembership::isMember).isPresent()
                 && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }
 
@@ -256,7 +256,7 @@ public final class Broker implements Closeable {
      */
     public void drain() {
         status.closing();
-        seat.ifPresent(ClusterSeat::drain);
+        membership.ifPresent(NodeMembership::drain);
         reader.drain();
         searches.drain();
         consumers.drain();
@@ -284,7 +284,7 @@ public final class Broker implements Closeable {
 
     private void closeInOrder() throws IOException {
         drain();
-        threads.stopUpkeep();
+        threads.stopMaintenance();
         for (Shard shard : shards.all()) {
             shard.journal().drain();
         }

@@ -3,11 +3,11 @@ package io.mq.core.broker;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FairExecutor;
-import io.mq.core.delivery.SliceOpener;
+import io.mq.core.delivery.SliceDecryptor;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -45,12 +45,12 @@ final class BrokerAssembly {
     private final BrokerPlatform platform;
     private final DataDirectory directory;
     private final BrokerThreads threads;
-    private final Optional<ClusterSeat> seat;
+    private final Optional<NodeMembership> membership;
     private final Keyring keyring;
     private final MemoryBudget memory;
     private final RecoveryMemory recoveryMemory;
-    private final Figures figures = new Figures();
-    private final Damage damage = new Damage();
+    private final TrafficCounters counters = new TrafficCounters();
+    private final CorruptionReports damage = new CorruptionReports();
 
     /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
@@ -59,8 +59,8 @@ final class BrokerAssembly {
     private MetadataMemory metadata;
 
     private BrokerAssembly(
-            BrokerConfig config, BrokerPlatform platform, DataDirectory directory, Optional<ClusterSeat> seat) {
-        this.seat = seat;
+            BrokerConfig config, BrokerPlatform platform, DataDirectory directory, Optional<NodeMembership> membership) {
+        this.membership = membership;
         this.config = config;
         this.platform = platform;
         this.directory = directory;
@@ -74,13 +74,13 @@ final class BrokerAssembly {
     }
 
     static Broker open(
-            BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, Optional<ClusterSeat> seat) {
+            BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, Optional<NodeMembership> membership) {
         DataDirectory directory = DataDirectory.open(
                 platform.disk(),
                 config.dataDirectory(),
                 platform.newNodeId(),
                 platform.clock().instant());
-        BrokerAssembly assembly = new BrokerAssembly(config, platform, directory, seat);
+        BrokerAssembly assembly = new BrokerAssembly(config, platform, directory, membership);
         try {
             return assembly.assemble(stores);
         } catch (IOException | RuntimeException e) {
@@ -109,11 +109,11 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
-        seat.ifPresent(taken -> taken.hasMasterKeys(keyring.masterKeyIds()));
+        membership.ifPresent(taken -> taken.hasMasterKeys(keyring.masterKeyIds()));
         List<StateChangeRelay> relays = new ArrayList<>();
         List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
-            StateChangeRelay relay = new StateChangeRelay(shard == 0, figures, keyring, threads.upkeep());
+            StateChangeRelay relay = new StateChangeRelay(shard == 0, counters, keyring, threads.maintenance());
             relays.add(relay);
             recovered.add(data(shard, opener, relay));
         }
@@ -126,29 +126,29 @@ final class BrokerAssembly {
                     new BudgetedJournal(data.journal(), data.state(), memory.account(Share.JOURNAL), metadata);
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
-        Shards shards = new Shards(opened, seat.isPresent());
+        Shards shards = new Shards(opened, membership.isPresent());
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
         GroupStarter starter = new GroupStarter(shards, delivery, sequencer);
-        GroupHomes homes = new GroupHomes(shards, platform.nanoClock());
+        ConsumerAdmission admission = new ConsumerAdmission(shards, platform.nanoClock());
         Subscriptions subscriptions = new Subscriptions(
                 shards.state(),
                 delivery,
                 config.delivery(),
                 memory.account(Share.CONNECTIONS),
                 starter,
-                new PartitionAssigner(shards, homes),
-                homes,
+                new PartitionAssigner(shards, admission),
+                admission,
                 platform.clock());
-        return assemble(shards, relays, subscriptions, delivery, sequencer, starter, homes);
+        return assemble(shards, relays, subscriptions, delivery, sequencer, starter, admission);
     }
 
     private int shardCount() {
-        return seat.map(ClusterSeat::shards).orElse(1);
+        return membership.map(NodeMembership::shards).orElse(1);
     }
 
     private Leadership leadership(int shard) {
-        return seat.map(taken -> taken.leadership(shard)).orElse(platform.leadership());
+        return membership.map(taken -> taken.leadership(shard)).orElse(platform.leadership());
     }
 
     private ShardData data(int shard, CheckpointStore.Opener opener, StateListener listener) throws IOException {
@@ -168,19 +168,19 @@ final class BrokerAssembly {
 
     private JournalSource journals(int shard, ShardData.Platform dataPlatform) throws IOException {
         if (shard > 0) {
-            return shared(seat.orElseThrow(), shard, dataPlatform);
+            return shared(membership.orElseThrow(), shard, dataPlatform);
         }
         FileJournalSource single = new FileJournalSource(
                 config.data().journal(), dataPlatform, directory.shard(shard).journal(), platform.listener());
-        return seat.isEmpty()
+        return membership.isEmpty()
                 ? single
-                : new GrownJournalSource(
+                : new MigratingJournalSource(
                         single,
-                        shared(seat.get(), shard, dataPlatform),
+                        shared(membership.get(), shard, dataPlatform),
                         !directory.disk().list(directory.raft()).isEmpty());
     }
 
-    private RaftJournalSource shared(ClusterSeat taken, int shard, ShardData.Platform dataPlatform) {
+    private RaftJournalSource shared(NodeMembership taken, int shard, ShardData.Platform dataPlatform) {
         RaftJournalConfig shared = config.raftJournal(shardCount());
         return new RaftJournalSource(
                 shared,
@@ -195,9 +195,9 @@ final class BrokerAssembly {
                 new AppendWaiters(),
                 platform.clock(),
                 platform.nanoClock(),
-                new CountingListener(figures, platform.listener()),
+                new CountingListener(counters, platform.listener()),
                 damage::found,
-                new SliceOpener(id -> keyring.cipher(state.requireKey(id))),
+                new SliceDecryptor(id -> keyring.cipher(state.requireKey(id))),
                 memory.account(Share.BATCH_CACHE));
     }
 
@@ -208,54 +208,54 @@ final class BrokerAssembly {
             DeliveryContext delivery,
             GroupSequencer sequencer,
             GroupStarter starter,
-            GroupHomes homes)
+            ConsumerAdmission admission)
             throws IOException {
         DiskSpace diskSpace = new DiskSpace(
                 directory,
                 config.freeBytesMin(),
                 () -> shards.all().stream().anyMatch(shard -> shard.state().isStalled()));
         diskSpace.refresh();
-        TopicSpread spread = new TopicSpread(shards);
+        TopicPropagator propagator = new TopicPropagator(shards);
         GroupRegistry registry = new GroupRegistry(shards, platform.clock());
-        BatchSealer sealer = new BatchSealer(keyring);
-        SealKeeper seals = new SealKeeper(
+        BatchEncryptor encryptor = new BatchEncryptor(keyring);
+        EncryptionMaintenance encryption = new EncryptionMaintenance(
                 shards,
                 keyring,
-                sealer,
-                masterKeyId -> seat.isEmpty() || seat.get().isMasterKeyKnownToAll(masterKeyId));
-        LevelKeeper levels = new LevelKeeper(
+                encryptor,
+                masterKeyId -> membership.isEmpty() || membership.get().isMasterKeyKnownToAll(masterKeyId));
+        FeatureLevelUpgrader levels = new FeatureLevelUpgrader(
                 shards,
-                level -> seat.isEmpty() || seat.get().isKnownToAll(level),
+                level -> membership.isEmpty() || membership.get().isKnownToAll(level),
                 config.upgradeDelay(),
                 // If a master key is configured, skip the upgrade delay. Otherwise messages would be stored unencrypted
                 // until the delay ends.
-                keyring.masterKeyId().isPresent() ? Levels.SECURITY : Levels.FIRST,
+                keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
         Topics topics =
-                new Topics(shards, spread, seals, levels, config.limits(), config.segmentBytes(), platform.clock());
+                new Topics(shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), platform.clock());
         StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
         Appender appender = new Appender(
                 shards,
                 queueMemory,
-                sealer,
-                seat.isPresent() ? Durability.REPLICATED : Durability.FSYNCED,
+                encryptor,
+                membership.isPresent() ? Durability.REPLICATED : Durability.FSYNCED,
                 diskSpace,
-                figures,
+                counters,
                 platform.listener(),
                 platform.clock(),
                 platform.nanoClock());
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
-        GroupRoster roster = new GroupRoster(shards, subscriptions, config.limits(), sequencer);
-        GroupConfigurer configurer = new GroupConfigurer(shards, roster, subscriptions, starter, platform.clock());
+        GroupLimiter limiter = new GroupLimiter(shards, subscriptions, config.limits(), sequencer);
+        GroupConfigurer configurer = new GroupConfigurer(shards, limiter, subscriptions, starter, platform.clock());
         Queues queues = new Queues(
-                new QueueShards(shards, topics, publisher, appender, homes, starter, configurer),
+                new QueueShards(shards, topics, publisher, appender, admission, starter, configurer),
                 shards.state(),
                 delivery,
                 config.delivery(),
                 queueMemory,
                 memory.account(Share.BACKGROUND),
                 platform.random());
-        topics.beforeDeletion(queues.keeper()::prepareDeletion);
+        topics.beforeDeletion(queues.maintenance()::prepareDeletion);
         Groups groups = new Groups(
                 shards,
                 subscriptions,
@@ -263,48 +263,48 @@ final class BrokerAssembly {
                 config.limits(),
                 platform.clock(),
                 sequencer,
-                roster,
+                limiter,
                 configurer,
                 queues);
 
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
-        if (seat.isPresent()) {
-            seat.get().opened(shards.all().stream().map(Shard::data).toList());
+        if (membership.isPresent()) {
+            membership.get().opened(shards.all().stream().map(Shard::data).toList());
         }
-        homes.follow(subscriptions);
+        admission.follow(subscriptions);
         Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), damage::found);
 
-        if (seat.isEmpty()) {
-            seals.begin(levels);
+        if (membership.isEmpty()) {
+            encryption.begin(levels);
         }
-        Upkeep upkeep = new Upkeep(
-                config.upkeep(),
+        BrokerMaintenance maintenance = new BrokerMaintenance(
+                config.maintenance(),
                 shards,
-                spread,
+                propagator,
                 registry,
                 levels,
-                seals,
+                encryption,
                 subscriptions,
                 queues,
                 diskSpace,
-                figures,
+                counters,
                 scrubber,
                 platform.listener(),
                 platform.clock(),
                 platform.nanoClock());
-        upkeep.startOn(threads.upkeep());
-        Upkeep.repeat(threads.upkeep(), "measurement of metadata", Duration.ofSeconds(1), () -> {
+        maintenance.startOn(threads.maintenance());
+        BrokerMaintenance.repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
             metadata.measure();
             if (metadata.isNearlyFull()) {
-                roster.forgetSomeIdle();
+                limiter.forgetSomeIdle();
             }
         });
         BrokerStatus status = new BrokerStatus(
-                config, directory, shards, subscriptions, queues, diskSpace, figures, damage, scrubber, seals, seat);
-        ClusterOperations cluster = seat.map(ClusterSeat::operations)
+                config, directory, shards, subscriptions, queues, diskSpace, counters, damage, scrubber, encryption, membership);
+        ClusterOperations cluster = membership.map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
-        BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, seat, platform.clock());
-        seat.ifPresent(taken -> taken.serving(status, gauges::report));
+        BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, membership, platform.clock());
+        membership.ifPresent(taken -> taken.serving(status, gauges::report));
         return new Broker(
                 directory,
                 shards,
@@ -313,15 +313,15 @@ final class BrokerAssembly {
                 topics,
                 publisher,
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),
-                new Reader(shards, delivery),
+                new MessageFetcher(shards, delivery),
                 new Searches(shards.state(), delivery, shards::caughtUp, threads.search(), threads.tail()),
                 startSampler(status.nodeId(), gauges),
                 groups,
                 new Consumers(
                         shards,
-                        homes,
+                        admission,
                         subscriptions,
-                        roster,
+                        limiter,
                         registry,
                         config.limits(),
                         status::nodeId,
@@ -329,15 +329,15 @@ final class BrokerAssembly {
                 queues,
                 status,
                 new AccessEntries(shards.catalog()),
-                new Shredder(shards, topics, seals, keyring),
+                new Shredder(shards, topics, encryption, keyring),
                 shards.catalog().leadership(),
                 cluster,
-                seat);
+                membership);
     }
 
     private Sampler startSampler(String nodeId, Gauges gauges) {
         Sampler sampler = new Sampler(nodeId, gauges, threads.sampler(), platform.clock(), platform.nanoClock());
-        Upkeep.repeat(threads.sampler(), "metrics sampling", Timeline.STEP, sampler::step);
+        BrokerMaintenance.repeat(threads.sampler(), "metrics sampling", Timeline.STEP, sampler::step);
         return sampler;
     }
 }

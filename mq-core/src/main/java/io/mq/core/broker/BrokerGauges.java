@@ -41,7 +41,7 @@ final class BrokerGauges implements Gauges {
     private final Groups groups;
     private final BrokerStatus status;
     private final ClusterOperations cluster;
-    private final Optional<ClusterSeat> seat;
+    private final Optional<NodeMembership> membership;
     private final InstantSource clock;
 
     /**
@@ -56,14 +56,14 @@ final class BrokerGauges implements Gauges {
             Groups groups,
             BrokerStatus status,
             ClusterOperations cluster,
-            Optional<ClusterSeat> seat,
+            Optional<NodeMembership> membership,
             InstantSource clock) {
         this.shards = shards;
         this.topics = topics;
         this.groups = groups;
         this.status = status;
         this.cluster = cluster;
-        this.seat = seat;
+        this.membership = membership;
         this.clock = clock;
     }
 
@@ -93,7 +93,7 @@ final class BrokerGauges implements Gauges {
 
     @Override
     public Map<Integer, Traffic> traffic() {
-        return status.figures().traffic();
+        return status.counters().traffic();
     }
 
     @Override
@@ -172,7 +172,7 @@ final class BrokerGauges implements Gauges {
         return new NodeReport(
                 traffic(),
                 groups.names().stream()
-                        .filter(name -> shards.home(name).leadership().isLeading())
+                        .filter(name -> shards.coordinatorShard(name).leadership().isLeading())
                         .flatMap(name -> find(name).stream())
                         .filter(group ->
                                 !group.members().isEmpty() || !group.problems().isEmpty())
@@ -183,7 +183,7 @@ final class BrokerGauges implements Gauges {
     public Gathered gather() {
         CompletableFuture<ClusterDescription> described =
                 cluster.describe().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        Map<String, NodeReport> reports = seat.map(ClusterSeat::reportsOfOthers).orElse(Map.of());
+        Map<String, NodeReport> reports = membership.map(NodeMembership::reportsOfOthers).orElse(Map.of());
         return described
                 .handle((description, failure) -> failure == null
                         ? new Gathered(description.nodes(), description.shards(), reports)

@@ -2,7 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
-import io.mq.core.cluster.ClusterFigures;
+import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
@@ -37,11 +37,11 @@ public final class BrokerStatus {
     private final Subscriptions subscriptions;
     private final Queues queues;
     private final DiskSpace diskSpace;
-    private final Figures figures;
-    private final Damage damage;
+    private final TrafficCounters counters;
+    private final CorruptionReports damage;
     private final Scrubber scrubber;
-    private final SealKeeper seals;
-    private final Optional<ClusterSeat> seat;
+    private final EncryptionMaintenance seals;
+    private final Optional<NodeMembership> membership;
 
     private final String version = Version.current();
 
@@ -59,22 +59,22 @@ public final class BrokerStatus {
             Subscriptions subscriptions,
             Queues queues,
             DiskSpace diskSpace,
-            Figures figures,
-            Damage damage,
+            TrafficCounters counters,
+            CorruptionReports damage,
             Scrubber scrubber,
-            SealKeeper seals,
-            Optional<ClusterSeat> seat) {
+            EncryptionMaintenance encryption,
+            Optional<NodeMembership> membership) {
         this.config = config;
         this.directory = directory;
         this.shards = shards;
         this.subscriptions = subscriptions;
         this.queues = queues;
         this.diskSpace = diskSpace;
-        this.figures = figures;
+        this.counters = counters;
         this.damage = damage;
         this.scrubber = scrubber;
-        this.seals = seals;
-        this.seat = seat;
+        this.seals = encryption;
+        this.membership = membership;
     }
 
     void closing() {
@@ -98,12 +98,12 @@ public final class BrokerStatus {
         checkpointProblem(problems);
         problems.addAll(queues.problems());
         damage.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
-        if (damages() > 0 && seat.isPresent()) {
+        if (damages() > 0 && membership.isPresent()) {
             problems.add(DAMAGED_REPLICA);
         }
         EncryptionStatus encryption = encryption();
         problems.addAll(encryption.problems());
-        List<String> apart = seat.map(ClusterSeat::problems).orElse(List.of());
+        List<String> apart = membership.map(NodeMembership::problems).orElse(List.of());
         problems.addAll(apart);
         others.forEach(source -> problems.addAll(source.get()));
         return new BrokerHealth(isLive, isLive && !isClosing && !encryption.isAwaited() && apart.isEmpty(), problems);
@@ -136,7 +136,7 @@ public final class BrokerStatus {
                     .lastFailure()
                     .ifPresent(e -> problems.add("checkpoints fail: " + e.getMessage()));
         }
-        Duration late = config.upkeep().checkpointInterval().multipliedBy(LATE_CHECKPOINTS);
+        Duration late = config.maintenance().checkpointInterval().multipliedBy(LATE_CHECKPOINTS);
         if (checkpointAge().compareTo(late) > 0) {
             problems.add(
                     "the last checkpoint is %d s old".formatted(checkpointAge().toSeconds()));
@@ -144,7 +144,7 @@ public final class BrokerStatus {
     }
 
     public String nodeId() {
-        return seat.map(ClusterSeat::nodeId).orElseGet(directory::nodeId);
+        return membership.map(NodeMembership::nodeId).orElseGet(directory::nodeId);
     }
 
     /** Returns this node's entry for a cluster description. */
@@ -174,7 +174,7 @@ public final class BrokerStatus {
 
     /**
      * Returns the feature level in effect, which limits what this node writes so that older versions can read it. See
-     * {@link io.mq.core.command.Levels}.
+     * {@link io.mq.core.command.FeatureLevels}.
      */
     public int featureLevel() {
         return shards.catalog().state().level().level();
@@ -227,7 +227,7 @@ public final class BrokerStatus {
 
     /** Returns this node's subscription count and delivery rate. */
     public Delivery delivery() {
-        return new Delivery(subscriptions(), Math.round(figures.deliveredPerSecond()));
+        return new Delivery(subscriptions(), Math.round(counters.deliveredPerSecond()));
     }
 
     /** Returns the number of distinct corrupt locations found in stored data since startup. */
@@ -245,11 +245,11 @@ public final class BrokerStatus {
     }
 
     /** Returns this node's cluster metrics, or empty if the node is not in a cluster. */
-    public Optional<ClusterFigures> cluster() {
-        return seat.map(ClusterSeat::figures);
+    public Optional<ClusterStatistics> cluster() {
+        return membership.map(NodeMembership::statistics);
     }
 
-    public Figures figures() {
-        return figures;
+    public TrafficCounters counters() {
+        return counters;
     }
 }

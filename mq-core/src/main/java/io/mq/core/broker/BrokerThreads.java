@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * them at shutdown. An interrupt during file I/O makes the JDK close the file channel for all its users.
  *
  * @param delivery reads stored messages and delivers them to subscribers
- * @param upkeep runs maintenance tasks such as checkpoints, retention and scrubbing
+ * @param maintenance runs maintenance tasks such as checkpoints, retention and scrubbing
  * @param sampler samples the statistics for the overview
  * @param search runs topic searches, so that they do not delay consumers
  * @param tail runs live tails of topics, so that searches do not delay them
@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 record BrokerThreads(
         ExecutorService delivery,
-        ScheduledExecutorService upkeep,
+        ScheduledExecutorService maintenance,
         ScheduledExecutorService sampler,
         ExecutorService search,
         ScheduledExecutorService tail,
@@ -36,7 +36,7 @@ record BrokerThreads(
      * Three threads, so that disk space checks still run while one thread takes a long checkpoint and another processes
      * a segment.
      */
-    private static final int UPKEEP_THREADS = 3;
+    private static final int MAINTENANCE_THREADS = 3;
 
     /** Limits the CPU cores used by searches over small batches, regardless of the number of concurrent searches. */
     private static final int SEARCH_THREADS = 2;
@@ -44,12 +44,12 @@ record BrokerThreads(
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
-        ScheduledThreadPoolExecutor upkeep = new ScheduledThreadPoolExecutor(UPKEEP_THREADS, named("mq-upkeep"));
-        upkeep.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        upkeep.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        ScheduledThreadPoolExecutor maintenance = new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-upkeep"));
+        maintenance.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        maintenance.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         return new BrokerThreads(
                 new ReadPool(deliveryThreads, named("mq-delivery"), largeReads),
-                upkeep,
+                maintenance,
                 Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
                 new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
@@ -70,8 +70,8 @@ record BrokerThreads(
      * Stops the maintenance, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
      * repeated.
      */
-    void stopUpkeep() {
-        stop(upkeep);
+    void stopMaintenance() {
+        stop(maintenance);
         stop(sampler);
         stop(search);
         stop(tail);
@@ -79,7 +79,7 @@ record BrokerThreads(
 
     /** Stops all thread pools and waits for running tasks, without interrupting them. */
     void stop() {
-        stopUpkeep();
+        stopMaintenance();
         stop(delivery);
         stop(journalFiles);
     }

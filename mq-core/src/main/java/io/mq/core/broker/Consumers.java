@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
-import io.mq.core.delivery.Duty;
-import io.mq.core.delivery.Feed;
+import io.mq.core.delivery.DeliveryRole;
+import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 public final class Consumers {
 
     private final Shards shards;
-    private final GroupHomes homes;
+    private final ConsumerAdmission admission;
     private final Subscriptions subscriptions;
-    private final GroupRoster roster;
+    private final GroupLimiter limiter;
     private final GroupRegistry registry;
     private final Limits limits;
     private final Supplier<String> nodeId;
@@ -39,19 +39,19 @@ public final class Consumers {
 
     Consumers(
             Shards shards,
-            GroupHomes homes,
+            ConsumerAdmission admission,
             Subscriptions subscriptions,
-            GroupRoster roster,
+            GroupLimiter limiter,
             GroupRegistry registry,
             Limits limits,
             Supplier<String> nodeId,
             InstantSource clock) {
         this.shards = shards;
-        this.homes = homes;
+        this.admission = admission;
         this.registry = registry;
         this.unnamed = new AtomicLong(clock.millis() * 1000);
         this.subscriptions = subscriptions;
-        this.roster = roster;
+        this.limiter = limiter;
         this.limits = limits;
         this.nodeId = nodeId;
     }
@@ -66,7 +66,7 @@ public final class Consumers {
             return subscriptions.subscribe(request, subscriber);
         }
         requireValidMember(request);
-        roster.requireRoomFor(request.group());
+        limiter.requireRoomFor(request.group());
         boolean isNew = !shards.state().hasGroup(request.group()) && !subscriptions.hasMembers(request.group());
         Subscription subscription = subscriptions.subscribe(
                 request.consumerId().isEmpty() ? request.withConsumerId(newId()) : request, subscriber);
@@ -79,10 +79,10 @@ public final class Consumers {
     /**
      * Opens a fetch session. The session delivers nothing until partitions are added to it.
      *
-     * @param shard see {@link Duty.Feeding}
+     * @param shard see {@link DeliveryRole.FetchServing}
      * @throws BrokerException for the same reasons as {@link #subscribe}
      */
-    public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
+    public FetchSession openFetchSession(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
         if (request.hasGroup()) {
             requireValidMember(request);
         }
@@ -92,19 +92,19 @@ public final class Consumers {
                     "shard must be one of 0 to %d, found %d".formatted(shards.count() - 1, shard.getAsInt()),
                     Map.of("field", "shard"));
         }
-        return subscriptions.feed(request, shard, subscriber, shards::caughtUp);
+        return subscriptions.openFetchSession(request, shard, subscriber, shards::caughtUp);
     }
 
     /**
      * Returns whether this node can deliver any partition from its own replicas, even if another node leads the
      * partition.
      */
-    boolean feedsAll() {
-        return shards.spreadsReaders() && homes.followsAll();
+    boolean servesAllShards() {
+        return shards.spreadsReaders() && admission.followsAll();
     }
 
     private void requireValidMember(SubscribeRequest request) {
-        roster.requireValidName(request.group());
+        limiter.requireValidName(request.group());
         if (shards.state().settings(request.group()).isQueue()) {
             throw GroupConfigurer.queueGroup(request.group());
         }

@@ -4,7 +4,7 @@ import io.mq.core.delivery.DeliveryListener;
 import io.mq.core.message.Topic;
 
 /** Updates the per-topic delivery counters and forwards each event to the next listener. */
-record CountingListener(Figures figures, DeliveryListener next) implements DeliveryListener {
+record CountingListener(TrafficCounters figures, DeliveryListener next) implements DeliveryListener {
 
     @Override
     public void delivered(Topic topic, int messages, long bytes, long delayMillis) {

@@ -25,7 +25,7 @@ public final class Exposure {
                 .map(configuration::get)
                 .filter(address -> !address.isLoopback())
                 .toList();
-        List<String> risks = Stream.of(strangers(configuration), readers(configuration))
+        List<String> risks = Stream.of(authenticationRisk(configuration), tlsRisk(configuration))
                 .flatMap(Optional::stream)
                 .toList();
         return open.isEmpty() || risks.isEmpty()
@@ -36,7 +36,7 @@ public final class Exposure {
                                 String.join("; ", risks)));
     }
 
-    private static Optional<String> strangers(Configuration configuration) {
+    private static Optional<String> authenticationRisk(Configuration configuration) {
         return configuration.get(AccessSettings.SIGN_IN) == SignIn.REQUIRED
                 ? Optional.empty()
                 : Optional.of(
@@ -44,7 +44,7 @@ public final class Exposure {
                                 + AccessSettings.SIGN_IN.key() + "=required");
     }
 
-    private static Optional<String> readers(Configuration configuration) {
+    private static Optional<String> tlsRisk(Configuration configuration) {
         if (configuration.get(TlsSettings.CERTIFICATE).isEmpty()) {
             return Optional.of("anyone on the network path can read and modify client traffic: configure a certificate with "
                     + TlsSettings.CERTIFICATE.key());

@@ -28,15 +28,15 @@ public final class GroupConfigurer {
     private static final int TOPICS_PER_CALL_MAX = 1000;
 
     private final Shards shards;
-    private final GroupRoster roster;
+    private final GroupLimiter limiter;
     private final Subscriptions subscriptions;
     private final GroupStarter starter;
     private final InstantSource clock;
 
     GroupConfigurer(
-            Shards shards, GroupRoster roster, Subscriptions subscriptions, GroupStarter starter, InstantSource clock) {
+            Shards shards, GroupLimiter limiter, Subscriptions subscriptions, GroupStarter starter, InstantSource clock) {
         this.shards = shards;
-        this.roster = roster;
+        this.limiter = limiter;
         this.subscriptions = subscriptions;
         this.starter = starter;
         this.clock = clock;
@@ -114,7 +114,7 @@ public final class GroupConfigurer {
 
     private CompletableFuture<GroupSettings> configure(
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
-        roster.requireValidName(group);
+        limiter.requireValidName(group);
         Shard catalog = shards.catalog();
         // Read the offsets before the settings. A queue group stores its settings first, so in the opposite order a new
         // queue group could be mistaken for a log group.
@@ -122,7 +122,7 @@ public final class GroupConfigurer {
                 .thenApply(done -> hasBegun(group))
                 .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))
                 .thenCompose(hasBegun -> {
-                    roster.requireRoomFor(group);
+                    limiter.requireRoomFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
                     GroupSettings after =
                             change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun || before.isPresent());

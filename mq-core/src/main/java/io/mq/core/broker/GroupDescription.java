@@ -4,7 +4,7 @@ import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupProblems;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public record GroupDescription(
         List<String> problems,
         GroupSettings settings,
         Optional<Instant> createdAt,
-        List<QueueFigures> queues) {
+        List<QueueStatistics> queues) {
 
     public GroupRecord.Kind kind() {
         return settings.kind();

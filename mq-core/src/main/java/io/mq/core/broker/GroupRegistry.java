@@ -2,7 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.command.Command;
 import io.mq.core.command.DeleteGroupRecordCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.state.GroupRecords;
@@ -39,7 +39,7 @@ final class GroupRegistry {
      * uses the default settings.
      */
     void register(String group) {
-        if (shards.catalog().hasLevel(Levels.SCALE_OUT)) {
+        if (shards.catalog().hasLevel(FeatureLevels.SCALE_OUT)) {
             Instant now = Instant.ofEpochMilli(clock.millis());
             submit(shards.catalog(), new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, now)));
         }
@@ -49,10 +49,10 @@ final class GroupRegistry {
      * Brings the group records in the shards that this node leads in line with the catalog. Must be called
      * periodically.
      */
-    void spread() {
+    void propagate() {
         GroupRecords wanted = shards.catalog().state().groups();
         for (Shard shard : shards.others()) {
-            if (shard.leadership().isLeading() && shards.haveLevel(Levels.SCALE_OUT)) {
+            if (shard.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT)) {
                 GroupRecords known = shard.state().groups();
                 known.all().filter(group -> !wanted.contains(group)).forEach(group -> delete(shard, group));
                 wanted.all()
@@ -71,7 +71,7 @@ final class GroupRegistry {
         Shard catalog = shards.catalog();
         // While a shard installs a snapshot, its offsets appear to be missing. Its feature level is reset too, so the
         // level check detects this case.
-        boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(Levels.SCALE_OUT);
+        boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()
                 .all()

@@ -3,7 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.MemberDescription;
@@ -16,7 +16,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.Queues;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffset;
@@ -52,7 +52,7 @@ public final class Groups {
     private final Seeker seeker;
     private final Queues queues;
     private final GroupConfigurer configurer;
-    private final GroupRoster roster;
+    private final GroupLimiter limiter;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     Groups(
@@ -62,7 +62,7 @@ public final class Groups {
             Limits limits,
             InstantSource clock,
             GroupSequencer sequencer,
-            GroupRoster roster,
+            GroupLimiter limiter,
             GroupConfigurer configurer,
             Queues queues) {
         this.shards = shards;
@@ -74,7 +74,7 @@ public final class Groups {
         this.seeker = new Seeker(shards, delivery, clock, sequencer);
         this.queues = queues;
         this.configurer = configurer;
-        this.roster = roster;
+        this.limiter = limiter;
     }
 
     public GroupConfigurer configurer() {
@@ -140,7 +140,7 @@ public final class Groups {
      *
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
-    public CompletableFuture<Committed> commitFed(
+    public CompletableFuture<Committed> commitFromFetchSession(
             String group, String topicName, int partition, long offset, String metadata, long generation) {
         return commit(group, topicName, partition, offset, metadata, OptionalLong.of(generation), id -> {});
     }
@@ -173,7 +173,7 @@ public final class Groups {
                     limits.metadataCharsMax(),
                     "mq.limits.metadata-chars-max");
         }
-        roster.requireRoomFor(group);
+        limiter.requireRoomFor(group);
         Instant now = Instant.ofEpochMilli(clock.millis());
         return sequencer.commit(group, () -> {
             requirement.accept(id);
@@ -185,7 +185,7 @@ public final class Groups {
                             offset,
                             metadata,
                             now,
-                            shard.hasLevel(Levels.GENERATIONS) ? generation : OptionalLong.empty()));
+                            shard.hasLevel(FeatureLevels.GENERATIONS) ? generation : OptionalLong.empty()));
         });
     }
 
@@ -199,12 +199,12 @@ public final class Groups {
      */
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
-        roster.requireRoomFor(request.group());
+        limiter.requireRoomFor(request.group());
         return seeker.seek(request);
     }
 
     public void requireValidName(String group) {
-        roster.requireValidName(group);
+        limiter.requireValidName(group);
     }
 
     /** Returns the detector of stuck consumers, to which the API layer reports client disconnects. */
@@ -233,9 +233,9 @@ public final class Groups {
             state.topic(topic).ifPresent(t -> describe(group, t, members, partitions));
         }
         Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
-        List<QueueFigures> figures = queues.figures(group);
+        List<QueueStatistics> statistics = queues.statistics(group);
         List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
-        figures.forEach(queue -> problems.addAll(queue.pauses()));
+        statistics.forEach(queue -> problems.addAll(queue.pauses()));
         topics.forEach(topic -> state.topic(topic).ifPresent(t -> problems.addAll(queues.damage(group, t))));
         return new GroupDescription(
                 group,
@@ -244,7 +244,7 @@ public final class Groups {
                 problems,
                 state.settings(group),
                 record.map(GroupRecord::createdAt),
-                figures);
+                statistics);
     }
 
     private List<MemberDescription> members(String group) {
@@ -309,7 +309,7 @@ public final class Groups {
                 .change(group, () -> {
                     // Check again, because a member may have joined while this deletion waited for another change.
                     requireDeletable(group);
-                    return roster.deleteEverywhere(group);
+                    return limiter.deleteEverywhere(group);
                 })
                 .thenApply(wasThere -> {
                     subscriptions.groupDeleted(group);

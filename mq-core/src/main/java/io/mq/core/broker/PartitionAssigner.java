@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.command.AssignPartitionCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.GroupAssigner;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
@@ -20,22 +20,22 @@ import java.util.concurrent.CompletableFuture;
 final class PartitionAssigner implements GroupAssigner {
 
     private final Shards shards;
-    private final GroupHomes homes;
+    private final ConsumerAdmission admission;
 
-    PartitionAssigner(Shards shards, GroupHomes homes) {
+    PartitionAssigner(Shards shards, ConsumerAdmission admission) {
         this.shards = shards;
-        this.homes = homes;
+        this.admission = admission;
     }
 
     @Override
     public CompletableFuture<Long> assign(String group, Topic topic, int partition, long after) {
         Shard shard = shards.of(topic, partition);
-        if (!shard.hasLevel(Levels.GENERATIONS)) {
+        if (!shard.hasLevel(FeatureLevels.GENERATIONS)) {
             return CompletableFuture.completedFuture(after + 1);
         }
         PartitionId id = topic.partition(partition);
         return Attempts.of(
-                        () -> submitAsHome(shard, new AssignPartitionCommand(group, id, after)),
+                        () -> submitAsCoordinator(shard, new AssignPartitionCommand(group, id, after)),
                         failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
                 .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
                         // Keep consumers running on a full disk. The new generation is not journaled, so only the
@@ -53,8 +53,8 @@ final class PartitionAssigner implements GroupAssigner {
      * Submits an assignment only if this node is still the group coordinator. Members move to a new coordinator one at
      * a time and keep their partitions, so the old coordinator must not reassign those partitions.
      */
-    private CompletableFuture<Long> submitAsHome(Shard shard, AssignPartitionCommand command) {
-        return homes.refusalOfHome(command.group())
+    private CompletableFuture<Long> submitAsCoordinator(Shard shard, AssignPartitionCommand command) {
+        return admission.refusalAsCoordinator(command.group())
                 .map(CompletableFuture::<Long>failedFuture)
                 .orElseGet(() -> shard.journal().submit(command));
     }

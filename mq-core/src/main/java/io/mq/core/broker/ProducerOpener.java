@@ -52,19 +52,19 @@ final class ProducerOpener {
     /**
      * @throws BrokerException if the shard does not exist or there are too many producers; later errors fail the future
      */
-    CompletableFuture<Opened> open(Topic topic, ProducerOpening opening) {
+    CompletableFuture<Opened> open(Topic topic, ProducerOpenRequest opening) {
         long producerId = opening.producerId();
-        List<Shard> told = told(opening.shard());
+        List<Shard> targets = targetShards(opening.shard());
         ProducerStates known = shards.catalog().state().producers();
         if (known.find(producerId).isEmpty() && known.size() >= producersMax) {
             throw Limits.reached("another producer", producersMax, "mq.limits.producers-max");
         }
         Instant now = Instant.ofEpochMilli(clock.millis());
-        return open(new Attempt(topic, producerId, opening.after(), told, now), ATTEMPTS);
+        return open(new Attempt(topic, producerId, opening.after(), targets, now), ATTEMPTS);
     }
 
     /** Returns the shards other than the catalog that must adopt the new epoch. */
-    private List<Shard> told(OptionalInt only) {
+    private List<Shard> targetShards(OptionalInt only) {
         if (only.isEmpty()) {
             return shards.others();
         }
@@ -85,20 +85,20 @@ final class ProducerOpener {
                 .submit(new OpenProducerCommand(attempt.producerId, attempt.topic.id(), attempt.now, attempt.after));
         return attempt.topic.shards() == 1 || attempt.told.isEmpty()
                 ? opened
-                : opened.thenCompose(life -> spread(attempt, life))
-                        .exceptionallyCompose(failure -> openAnew(attempt, Failures.cause(failure), left));
+                : opened.thenCompose(life -> propagate(attempt, life))
+                        .exceptionallyCompose(failure -> reopen(attempt, Failures.cause(failure), left));
     }
 
-    private CompletableFuture<Opened> spread(Attempt attempt, Opened life) {
-        AdoptProducerCommand command = attempt.adopting(life.epoch());
+    private CompletableFuture<Opened> propagate(Attempt attempt, Opened opened) {
+        AdoptProducerCommand command = attempt.adopting(opened.epoch());
         List<CompletableFuture<Opened>> adopted = attempt.told.stream()
                 .map(shard -> shard.journal().submit(command))
                 .toList();
         return CompletableFuture.allOf(adopted.toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
-                    Map<Integer, Integer> nextSequences = new TreeMap<>(life.nextSequences());
+                    Map<Integer, Integer> nextSequences = new TreeMap<>(opened.nextSequences());
                     adopted.forEach(each -> nextSequences.putAll(each.join().nextSequences()));
-                    return new Opened(life.epoch(), nextSequences);
+                    return new Opened(opened.epoch(), nextSequences);
                 });
     }
 
@@ -106,7 +106,7 @@ final class ProducerOpener {
      * Retries an open that a shard rejected because it has a later epoch. This happens if the catalog has expired a
      * producer that stayed active in that shard. A request that names its previous epoch is not retried.
      */
-    private CompletableFuture<Opened> openAnew(Attempt attempt, Throwable failure, int left) {
+    private CompletableFuture<Opened> reopen(Attempt attempt, Throwable failure, int left) {
         if (left == 1
                 || attempt.after.isPresent()
                 || !(failure instanceof BrokerException fenced)

@@ -27,7 +27,7 @@ final class QueueShards implements QueueHost {
     private final Topics topics;
     private final Publisher publisher;
     private final Appender appender;
-    private final GroupHomes homes;
+    private final ConsumerAdmission admission;
     private final GroupStarter starter;
     private final GroupConfigurer configurer;
 
@@ -36,14 +36,14 @@ final class QueueShards implements QueueHost {
             Topics topics,
             Publisher publisher,
             Appender appender,
-            GroupHomes homes,
+            ConsumerAdmission admission,
             GroupStarter starter,
             GroupConfigurer configurer) {
         this.shards = shards;
         this.topics = topics;
         this.publisher = publisher;
         this.appender = appender;
-        this.homes = homes;
+        this.admission = admission;
         this.starter = starter;
         this.configurer = configurer;
     }
@@ -119,6 +119,6 @@ final class QueueShards implements QueueHost {
 
     @Override
     public Optional<BrokerException> refusalOfStreams(String group) {
-        return homes.refusalOfHome(group);
+        return admission.refusalAsCoordinator(group);
     }
 }

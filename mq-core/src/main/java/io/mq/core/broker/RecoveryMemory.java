@@ -96,9 +96,9 @@ final class RecoveryMemory {
             return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
         }
         return command instanceof SettleCommand settle
-                ? settle.verdicts().stream()
-                        .filter(verdict -> !verdict.reason().isEmpty())
-                        .mapToLong(verdict -> bytesOf(Footprint.ofReason(verdict.reason())))
+                ? settle.settlements().stream()
+                        .filter(settlement -> !settlement.reason().isEmpty())
+                        .mapToLong(settlement -> bytesOf(Footprint.ofReason(settlement.reason())))
                         .sum()
                 : 0;
     }

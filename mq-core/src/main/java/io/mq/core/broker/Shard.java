@@ -21,7 +21,7 @@ record Shard(int number, ShardData data, Journal journal, Leadership leadership,
     }
 
     /**
-     * Returns whether the shard has reached the given {@linkplain io.mq.core.command.Levels feature level}, which
+     * Returns whether the shard has reached the given {@linkplain io.mq.core.command.FeatureLevels feature level}, which
      * implies that all nodes support that level.
      */
     boolean hasLevel(int level) {

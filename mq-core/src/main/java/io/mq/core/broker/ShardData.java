@@ -3,7 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.checkpoint.IncomingSnapshot;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -191,7 +191,7 @@ public final class ShardData implements Closeable {
     public boolean mayKeepPayloadsApart() {
         boolean isEncryptionAhead =
                 keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
-        return state.featureLevel() >= Levels.PAYLOADS && !isEncryptionAhead;
+        return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionAhead;
     }
 
     /** Takes a checkpoint. Returns false if the disk is full. */

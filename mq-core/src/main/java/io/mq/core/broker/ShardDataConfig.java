@@ -12,7 +12,7 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
     /**
      * The maximum size of a group commit. Larger groups do not increase throughput, and add latency for the next group.
      */
-    private static final int ROUND_BYTES_MAX = 4 << 20;
+    private static final int GROUP_COMMIT_BYTES_MAX = 4 << 20;
 
     /**
      * Appends of at least this size are written only to their segment, and the journal just references them. At this
@@ -30,10 +30,10 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
 
     public static ShardDataConfig from(Configuration configuration, MemoryLimits memory) {
         int fileBytes = Math.toIntExact(configuration.get(StorageSettings.JOURNAL_FILE_BYTES));
-        int roundBytes = Math.min(ROUND_BYTES_MAX, fileBytes / 4);
+        int groupCommitBytes = Math.min(GROUP_COMMIT_BYTES_MAX, fileBytes / 4);
         int queueBytes = (int) Math.min(Integer.MAX_VALUE, memory.of(Share.JOURNAL));
         return new ShardDataConfig(
-                new JournalConfig(fileBytes, roundBytes, Math.max(roundBytes, queueBytes), PLACED_BYTES_MIN),
+                new JournalConfig(fileBytes, groupCommitBytes, Math.max(groupCommitBytes, queueBytes), PLACED_BYTES_MIN),
                 configuration.get(StorageSettings.OPEN_FILES_MAX),
                 memory.of(Share.TAIL_CACHE));
     }

@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.batch.Partitioner;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
 import java.util.Collection;
@@ -60,8 +60,8 @@ final class Shards {
      * Returns the shard whose leader is the coordinator for a group name, or for a topic name if the consumer has no
      * group. Clients compute the same mapping, as specified in proto/mq_admin.proto.
      */
-    Shard home(String name) {
-        return spreadsReaders() ? all.get(Partitioner.homeOf(name, all.size())) : catalog();
+    Shard coordinatorShard(String name) {
+        return spreadsReaders() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
     }
 
     /**
@@ -69,7 +69,7 @@ final class Shards {
      * all groups, as older versions of mq expect.
      */
     boolean spreadsReaders() {
-        if (!spreadsReaders && all.size() > 1 && haveLevel(Levels.SCALE_OUT)) {
+        if (!spreadsReaders && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
             spreadsReaders = true;
         }
         return spreadsReaders;

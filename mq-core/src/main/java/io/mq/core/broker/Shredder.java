@@ -28,13 +28,13 @@ public final class Shredder {
 
     private final Shards shards;
     private final Topics topics;
-    private final SealKeeper seals;
+    private final EncryptionMaintenance encryption;
     private final Keyring keyring;
 
-    Shredder(Shards shards, Topics topics, SealKeeper seals, Keyring keyring) {
+    Shredder(Shards shards, Topics topics, EncryptionMaintenance encryption, Keyring keyring) {
         this.shards = shards;
         this.topics = topics;
-        this.seals = seals;
+        this.encryption = encryption;
         this.keyring = keyring;
     }
 
@@ -55,18 +55,18 @@ public final class Shredder {
     }
 
     private long requireSpareKey() {
-        if (seals.wantedKey().isEmpty() || !seals.status().isComplete()) {
+        if (encryption.wantedKey().isEmpty() || !encryption.status().isComplete()) {
             throw refused(
                     "messages are not encrypted, so there is no key to drop; delete the topic instead, and set mq.encryption.master-key-file on all nodes to encrypt future messages");
         }
         List<Long> succession = keyring.succession();
-        int next = succession.indexOf(seals.wantedKey().get()) + 1;
+        int next = succession.indexOf(encryption.wantedKey().get()) + 1;
         if (next == succession.size()) {
             throw refused(
                     "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node (in a cluster, all nodes, one at a time)");
         }
         long spare = succession.get(next);
-        if (!seals.isKnownToAll(spare)) {
+        if (!encryption.isKnownToAll(spare)) {
             throw refused(
                     "a node is unreachable or lacks the spare master key %s; start all nodes with the same mq.encryption.master-key-file"
                             .formatted(Keyring.name(spare)));
@@ -85,7 +85,7 @@ public final class Shredder {
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()
                 .thenApply(done -> requireSpareKey())
-                .thenCompose(spare -> SealKeeper.use(shards.catalog(), spare).thenApply(before -> spare))
+                .thenCompose(spare -> EncryptionMaintenance.use(shards.catalog(), spare).thenApply(before -> spare))
                 .exceptionally(failure -> {
                     throw BrokerException.of(
                             Reason.OUTCOME_UNKNOWN,
@@ -99,7 +99,7 @@ public final class Shredder {
      * rotation in either case.
      */
     private CompletableFuture<Boolean> settled(int looks) {
-        boolean isSettled = seals.isSettled();
+        boolean isSettled = encryption.isSettled();
         return isSettled || looks == 0
                 ? CompletableFuture.completedFuture(isSettled)
                 : CompletableFuture.supplyAsync(() -> looks - 1, SOON).thenCompose(this::settled);

@@ -2,7 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.state.FeatureLevel;
@@ -15,9 +15,9 @@ final class SingleNode implements ClusterOperations {
 
     private final BrokerStatus status;
     private final FeatureLevel level;
-    private final LevelKeeper levels;
+    private final FeatureLevelUpgrader levels;
 
-    SingleNode(BrokerStatus status, FeatureLevel level, LevelKeeper levels) {
+    SingleNode(BrokerStatus status, FeatureLevel level, FeatureLevelUpgrader levels) {
         this.status = status;
         this.level = level;
         this.levels = levels;
@@ -27,7 +27,7 @@ final class SingleNode implements ClusterOperations {
     public CompletableFuture<ClusterDescription> describe() {
 
         return CompletableFuture.completedFuture(new ClusterDescription(
-                Optional.empty(), Optional.empty(), List.of(status.asNode()), List.of(), level.level(), Levels.NEWEST));
+                Optional.empty(), Optional.empty(), List.of(status.asNode()), List.of(), level.level(), FeatureLevels.NEWEST));
     }
 
     @Override

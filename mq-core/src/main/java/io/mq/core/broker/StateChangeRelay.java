@@ -21,9 +21,9 @@ final class StateChangeRelay implements StateListener {
     private static final Logger LOG = System.getLogger(StateChangeRelay.class.getName());
 
     private final boolean isCatalog;
-    private final Figures figures;
+    private final TrafficCounters counters;
     private final Keyring keyring;
-    private final Executor upkeep;
+    private final Executor maintenance;
 
     /** Set by {@link #connect} before the first event. */
     private volatile StateView state;
@@ -32,11 +32,11 @@ final class StateChangeRelay implements StateListener {
     private volatile Dispatchers dispatchers;
 
     /** @param isCatalog whether this relay belongs to the catalog shard */
-    StateChangeRelay(boolean isCatalog, Figures figures, Keyring keyring, Executor upkeep) {
+    StateChangeRelay(boolean isCatalog, TrafficCounters counters, Keyring keyring, Executor maintenance) {
         this.isCatalog = isCatalog;
-        this.figures = figures;
+        this.counters = counters;
         this.keyring = keyring;
-        this.upkeep = upkeep;
+        this.maintenance = maintenance;
     }
 
     /**
@@ -84,7 +84,7 @@ final class StateChangeRelay implements StateListener {
     private void forget(Topic topic) {
         keyring.forget(topic.id());
         if (isCatalog) {
-            figures.remove(topic);
+            counters.remove(topic);
         }
     }
 
@@ -100,7 +100,7 @@ final class StateChangeRelay implements StateListener {
 
     @Override
     public void startAdvanced(SegmentLog log) {
-        upkeep.execute(() -> {
+        maintenance.execute(() -> {
             try {
                 log.deleteObsolete();
             } catch (IOException e) {

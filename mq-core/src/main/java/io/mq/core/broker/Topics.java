@@ -14,7 +14,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.StateView;
-import io.mq.core.state.Timetable;
+import io.mq.core.state.DelayIndex;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,9 +35,9 @@ public final class Topics {
     private final Shards shards;
     private final StateView state;
     private final Journal journal;
-    private final TopicSpread spread;
-    private final SealKeeper seals;
-    private final LevelKeeper levels;
+    private final TopicPropagator propagator;
+    private final EncryptionMaintenance encryption;
+    private final FeatureLevelUpgrader levels;
     private final Limits limits;
     private final int segmentBytes;
     private final InstantSource clock;
@@ -50,17 +50,17 @@ public final class Topics {
 
     Topics(
             Shards shards,
-            TopicSpread spread,
-            SealKeeper seals,
-            LevelKeeper levels,
+            TopicPropagator propagator,
+            EncryptionMaintenance encryption,
+            FeatureLevelUpgrader levels,
             Limits limits,
             int segmentBytes,
             InstantSource clock) {
         this.shards = shards;
         this.state = shards.state();
         this.journal = shards.catalog().journal();
-        this.spread = spread;
-        this.seals = seals;
+        this.propagator = propagator;
+        this.encryption = encryption;
         this.levels = levels;
         this.limits = limits;
         this.segmentBytes = segmentBytes;
@@ -78,14 +78,14 @@ public final class Topics {
         int wanted = partitions == 0 ? 1 : partitions;
         requireNotNegative(wanted);
         requireWithinLimits(config);
-        seals.requireNotAwaited();
+        encryption.requireNotAwaited();
         if (state.topic(name).isEmpty()) {
             requireRoomFor(1, wanted, wanted);
         }
         return levels.raiseIfNew()
                 .thenCompose(raised -> journal.submit(
                         new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count())))
-                .thenCompose(created -> spread.put(created.topic()).thenApply(told -> created));
+                .thenCompose(created -> propagator.put(created.topic()).thenApply(told -> created));
     }
 
     /** Returns a topic's dead-letter topic, and creates it with one partition if it does not exist. */
@@ -113,7 +113,7 @@ public final class Topics {
                 .filter(present -> present.mirroring(origin).equals(present))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis()))
-                        .thenCompose(mirror -> spread.put(mirror).thenApply(told -> mirror)));
+                        .thenCompose(mirror -> propagator.put(mirror).thenApply(told -> mirror)));
     }
 
     /**
@@ -131,7 +131,7 @@ public final class Topics {
             requireRoomFor(0, partitions, partitions - topic.partitions());
         }
         return journal.submit(new AlterTopicCommand(topic.id(), partitions, change))
-                .thenCompose(altered -> spread.put(altered).thenApply(told -> altered));
+                .thenCompose(altered -> propagator.put(altered).thenApply(told -> altered));
     }
 
     /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */
@@ -148,7 +148,7 @@ public final class Topics {
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
                 // Ignore failures here. The catalog has the deletion, and shards that miss it are repaired later.
-                .thenCompose(deleted -> spread.delete(deleted).handle((told, failure) -> deleted));
+                .thenCompose(deleted -> propagator.delete(deleted).handle((told, failure) -> deleted));
     }
 
     /** Returns all topics, sorted by name. */
@@ -169,7 +169,7 @@ public final class Topics {
             int partition = i;
             log.ifPresent(
                     l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
-            for (Timetable timetable : state.timetables(topic, partition)) {
+            for (DelayIndex timetable : state.delayIndexes(topic, partition)) {
                 scheduled += timetable.waiting();
             }
         }

@@ -61,10 +61,10 @@ public final class IncomingSnapshot {
         disk.delete(root.resolve(CLEARED));
         disk.delete(root.resolve(SnapshotPiece.IMAGE));
         disk.forceDirectory(root);
-        deleteWhatIsNoPart();
+        deleteUnlistedFiles();
     }
 
-    private void deleteWhatIsNoPart() throws IOException {
+    private void deleteUnlistedFiles() throws IOException {
         Map<Path, Long> parts = new HashMap<>();
         pieces.forEach(piece -> parts.put(file(piece), piece.bytes()));
         for (Path partition : partitions(disk, segments())) {

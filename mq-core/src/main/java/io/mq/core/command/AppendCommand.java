@@ -22,7 +22,7 @@ public record AppendCommand(PartitionId partition, RecordBatch batch) implements
 
     @Override
     public CommandType type() {
-        return batch.isSealed() ? CommandType.SEALED_APPEND : CommandType.APPEND;
+        return batch.isEncrypted() ? CommandType.ENCRYPTED_APPEND : CommandType.APPEND;
     }
 
     @Override

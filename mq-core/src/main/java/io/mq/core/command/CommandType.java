@@ -9,7 +9,7 @@ import java.util.function.Function;
  * The binary layouts of commands in the journal. Each layout has a number that is never reused.
  *
  * <p>A layout never changes. Adding a field to a command requires a new type, and the old type must stay readable. Each
- * type has a minimum {@linkplain Levels feature level}, below which the journal refuses to write it.
+ * type has a minimum {@linkplain FeatureLevels feature level}, below which the journal refuses to write it.
  */
 public enum CommandType {
     APPEND(1, AppendCommand.class, AppendCommand::read),
@@ -32,34 +32,34 @@ public enum CommandType {
     ADOPT_PRODUCER(16, AdoptProducerCommand.class, AdoptProducerCommand::read),
     BARRIER(17, BarrierCommand.class, source -> new BarrierCommand()),
     OPEN_PRODUCER_AFTER(18, OpenProducerCommand.class, OpenProducerCommand::readWithAfter),
-    /** Introduced with {@link Levels#LEVELS}, but allowed at the first level, which could otherwise never be raised. */
-    RAISE_LEVEL(19, Levels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
-    PUT_ACCESS_ENTRY(20, Levels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
-    DELETE_ACCESS_ENTRY(21, Levels.SECURITY, DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read),
+    /** Introduced with {@link FeatureLevels#LEVELS}, but allowed at the first level, which could otherwise never be raised. */
+    RAISE_LEVEL(19, FeatureLevels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
+    PUT_ACCESS_ENTRY(20, FeatureLevels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
+    DELETE_ACCESS_ENTRY(21, FeatureLevels.SECURITY, DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read),
     /** Stores an access entry that is too large for the checkpoint schema of mq 0.3.0. */
-    PUT_LARGE_ACCESS_ENTRY(22, Levels.RELEASE_0_4, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
+    PUT_LARGE_ACCESS_ENTRY(22, FeatureLevels.RELEASE_0_4, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
     /** Appends an encrypted batch. */
-    SEALED_APPEND(30, Levels.SECURITY, AppendCommand.class, AppendCommand::read),
-    ADD_TOPIC_KEY(31, Levels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),
-    USE_MASTER_KEY(32, Levels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
-    PADDING(33, Levels.SECURITY, PaddingCommand.class, PaddingCommand::read),
-    ASSIGN_PARTITION(40, Levels.GENERATIONS, AssignPartitionCommand.class, AssignPartitionCommand::read),
-    COMMIT_IN_GENERATION(41, Levels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
-    PUT_PLACED_TOPIC(42, Levels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),
-    PUT_GROUP_RECORD(43, Levels.SCALE_OUT, PutGroupRecordCommand.class, PutGroupRecordCommand::read),
-    DELETE_GROUP_RECORD(44, Levels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read),
-    CONFIGURE_GROUP(50, Levels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
-    LEASE(51, Levels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
-    SETTLE(52, Levels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
-    COPY_MESSAGES(53, Levels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
-    REDRIVE(54, Levels.QUEUES, RedriveCommand.class, packed(RedriveCommand::unpack)),
-    MIRROR_TOPIC(55, Levels.QUEUES, MirrorTopicCommand.class, packed(MirrorTopicCommand::unpack)),
-    SCHEDULE(56, Levels.QUEUES, ScheduleCommand.class, packed(ScheduleCommand::unpack)),
-    STORE_DUE_TIMES(57, Levels.QUEUES, StoreDueTimesCommand.class, packed(StoreDueTimesCommand::unpack)),
-    UNSCHEDULE(58, Levels.QUEUES, UnscheduleCommand.class, packed(UnscheduleCommand::unpack)),
-    CREATE_TOPIC_WITH_LIFETIME(60, Levels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
-    ALTER_TOPIC_WITH_LIFETIME(61, Levels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
-    PUT_TOPIC_WITH_LIFETIME(62, Levels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
+    ENCRYPTED_APPEND(30, FeatureLevels.SECURITY, AppendCommand.class, AppendCommand::read),
+    ADD_TOPIC_KEY(31, FeatureLevels.SECURITY, AddTopicKeyCommand.class, AddTopicKeyCommand::read),
+    USE_MASTER_KEY(32, FeatureLevels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
+    PADDING(33, FeatureLevels.SECURITY, PaddingCommand.class, PaddingCommand::read),
+    ASSIGN_PARTITION(40, FeatureLevels.GENERATIONS, AssignPartitionCommand.class, AssignPartitionCommand::read),
+    COMMIT_IN_GENERATION(41, FeatureLevels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
+    PUT_PLACED_TOPIC(42, FeatureLevels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),
+    PUT_GROUP_RECORD(43, FeatureLevels.SCALE_OUT, PutGroupRecordCommand.class, PutGroupRecordCommand::read),
+    DELETE_GROUP_RECORD(44, FeatureLevels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read),
+    CONFIGURE_GROUP(50, FeatureLevels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
+    LEASE(51, FeatureLevels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
+    SETTLE(52, FeatureLevels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
+    COPY_MESSAGES(53, FeatureLevels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
+    REDRIVE(54, FeatureLevels.QUEUES, RedriveCommand.class, packed(RedriveCommand::unpack)),
+    MIRROR_TOPIC(55, FeatureLevels.QUEUES, MirrorTopicCommand.class, packed(MirrorTopicCommand::unpack)),
+    SCHEDULE(56, FeatureLevels.QUEUES, ScheduleCommand.class, packed(ScheduleCommand::unpack)),
+    STORE_DUE_TIMES(57, FeatureLevels.QUEUES, StoreDueTimesCommand.class, packed(StoreDueTimesCommand::unpack)),
+    UNSCHEDULE(58, FeatureLevels.QUEUES, UnscheduleCommand.class, packed(UnscheduleCommand::unpack)),
+    CREATE_TOPIC_WITH_LIFETIME(60, FeatureLevels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
+    ALTER_TOPIC_WITH_LIFETIME(61, FeatureLevels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
+    PUT_TOPIC_WITH_LIFETIME(62, FeatureLevels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
 
     private static final CommandType[] BY_NUMBER = byNumber();
 
@@ -71,7 +71,7 @@ public enum CommandType {
 
     /** Creates a type that is allowed at every feature level. */
     <C extends Command<?>> CommandType(int number, Class<C> command, Function<ByteBuffer, C> reader) {
-        this(number, Levels.FIRST, command, reader);
+        this(number, FeatureLevels.FIRST, command, reader);
     }
 
     <C extends Command<?>> CommandType(int number, int level, Class<C> command, Function<ByteBuffer, C> reader) {

@@ -23,7 +23,7 @@ public record CopyMessagesCommand(
 
     /** The reason for copying. Stored by ordinal, so add new constants only at the end. */
     public enum Purpose {
-        BURY,
+        DEAD_LETTER,
         KEEP,
         EDIT
     }

@@ -9,10 +9,10 @@ import java.util.List;
 
 /**
  * Leases a queue's messages to workers. The command first admits new messages from the log and ends expired leases and
- * delays. It then leases ready messages, and returns a list of them for each {@link Want}. With an empty {@code wants}
+ * delays. It then leases ready messages, and returns a list of them for each {@link LeaseDemand}. With an empty {@code wants}
  * list, the command only brings the queue up to date.
  */
-public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<Want> wants)
+public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands)
         implements PackedCommand<List<List<LeaseCommand.Granted>>> {
 
     /**
@@ -57,7 +57,7 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * @param isNewBatch whether these messages start a new delivery batch, so the first may exceed {@code bytesMax}
      * @param takesKeyRuns whether the member may lease several messages with the same key at once
      */
-    public record Want(
+    public record LeaseDemand(
             Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {}
 
     /**
@@ -87,13 +87,13 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
                         .add(each.bytes)
                         .add(each.appendedAt)
                         .add(each.ttlMillis));
-        out.addAll(wants, want -> {
-            want.lease.pack(out);
-            out.add(want.messagesMax)
-                    .add(want.bytesMax)
-                    .add(want.held)
-                    .add(want.isNewBatch)
-                    .add(want.takesKeyRuns);
+        out.addAll(demands, demand -> {
+            demand.lease.pack(out);
+            out.add(demand.messagesMax)
+                    .add(demand.bytesMax)
+                    .add(demand.held)
+                    .add(demand.isNewBatch)
+                    .add(demand.takesKeyRuns);
         });
     }
 
@@ -107,7 +107,7 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
                         in.nextLong(),
                         in.nextList(() ->
                                 new Arrival(in.nextLong(), in.nextLong(), in.nextInt(), in.nextLong(), in.nextLong()))),
-                in.nextList(() -> new Want(
+                in.nextList(() -> new LeaseDemand(
                         Lease.unpack(in), in.nextInt(), in.nextInt(), in.nextInt(), in.nextFlag(), in.nextFlag())));
     }
 }

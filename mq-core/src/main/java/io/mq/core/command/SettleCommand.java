@@ -13,11 +13,11 @@ import java.util.Optional;
  * Settles queue messages, for example by acknowledging or rejecting them. Returns the new state of each message, or
  * empty for a settlement that does not apply, such as an ack with an outdated lease.
  */
-public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<Verdict> verdicts)
+public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<MessageSettlement> settlements)
         implements PackedCommand<List<Optional<DeliveryState>>> {
 
     /** The settlement action. Stored by ordinal, so add new constants only at the end. */
-    public enum Verb {
+    public enum SettlementAction {
         ACK,
         RELEASE,
         NACK,
@@ -45,9 +45,9 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<V
      *
      * @param delay the redelivery delay for a nack, or the new lease duration for a renewal
      */
-    public record Verdict(long offset, long leaseId, Verb verb, Optional<Duration> delay, String reason) {
-        public Verdict(long offset, long leaseId, Verb verb) {
-            this(offset, leaseId, verb, Optional.empty(), "");
+    public record MessageSettlement(long offset, long leaseId, SettlementAction action, Optional<Duration> delay, String reason) {
+        public MessageSettlement(long offset, long leaseId, SettlementAction action) {
+            this(offset, leaseId, action, Optional.empty(), "");
         }
     }
 
@@ -60,10 +60,10 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<V
     public void pack(Packer out) {
         retries.pack(out.add(queue).add(now));
         out.addAll(
-                verdicts,
+                settlements,
                 each -> out.add(each.offset)
                         .add(each.leaseId)
-                        .add(each.verb)
+                        .add(each.action)
                         .addOptional(each.delay, out::add)
                         .add(each.reason));
     }
@@ -73,10 +73,10 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<V
                 in.nextQueue(),
                 in.nextLong(),
                 RetryPolicy.unpack(in),
-                in.nextList(() -> new Verdict(
+                in.nextList(() -> new MessageSettlement(
                         in.nextLong(),
                         in.nextLong(),
-                        in.nextOf(Verb.values()),
+                        in.nextOf(SettlementAction.values()),
                         in.nextOptional(in::nextSpan),
                         in.nextText())));
     }

@@ -21,11 +21,11 @@ import java.util.Set;
 public interface StateMachine {
 
     /**
-     * Returns the shard's {@linkplain Levels feature level}. The journal refuses commands that need a higher level. May
+     * Returns the shard's {@linkplain FeatureLevels feature level}. The journal refuses commands that need a higher level. May
      * be called by any thread.
      */
     default int featureLevel() {
-        return Levels.NEWEST;
+        return FeatureLevels.NEWEST;
     }
 
     /**

@@ -2,7 +2,7 @@ package io.mq.core.delivery;
 
 /**
  * A subscriber that receives only partition assignments. It gets the messages through separate
- * {@linkplain Feed fetch sessions}.
+ * {@linkplain FetchSession fetch sessions}.
  */
 public interface Assignee extends Subscriber {
 

@@ -57,7 +57,7 @@ public final class BatchCache {
     /** The heap overhead of one cached piece. */
     private static final int PIECE_HEAP_BYTES = 200;
 
-    private final SliceOpener opener;
+    private final SliceDecryptor opener;
     private final MemoryAccount account;
     private final Object splittingLock = new Object();
 
@@ -90,7 +90,7 @@ public final class BatchCache {
     }
 
     /** @param account the memory account whose limit is the cache size */
-    public BatchCache(SliceOpener opener, MemoryAccount account) {
+    public BatchCache(SliceDecryptor opener, MemoryAccount account) {
         this.opener = opener;
         this.account = account;
     }
@@ -174,7 +174,7 @@ public final class BatchCache {
 
     /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
     private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
-        RecordBatch batch = opener.open(wanted.log(), log, stored, ByteBuffer::allocate)
+        RecordBatch batch = opener.decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
                 .batches()
                 .get(0);
         List<ByteBuffer> records;

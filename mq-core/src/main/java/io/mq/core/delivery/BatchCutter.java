@@ -31,7 +31,7 @@ public final class BatchCutter {
     /** A run of records below this size is left uncompressed, because recompressing it costs more than it saves. */
     private static final int COMPRESSED_BYTES_MIN = 4 << 10;
 
-    private final Sieve sieve;
+    private final DeliveryFilter deliveryFilter;
     private final PartitionId partition;
     private final OffsetRanges withoutTtl;
     private final DeliveryAttempts attempts;
@@ -53,13 +53,13 @@ public final class BatchCutter {
 
     /** @param bytesMax the maximum size of the result, unless its first batch is larger */
     public BatchCutter(
-            Sieve sieve,
+            DeliveryFilter deliveryFilter,
             PartitionId partition,
             SegmentLog log,
             DeliveryAttempts attempts,
             int bytesMax,
             int batchesMax) {
-        this.sieve = sieve;
+        this.deliveryFilter = deliveryFilter;
         this.partition = partition;
         this.withoutTtl = log.withoutTtl();
         this.attempts = attempts;
@@ -69,13 +69,13 @@ public final class BatchCutter {
 
     /** @param opened the decrypted batches to filter; must not be empty */
     public Cut cut(LogSlice opened, long fromOffset) {
-        LogSlice untouched = sieve.isFine() ? opened.first(0) : withoutTtlAtStart(opened);
+        LogSlice untouched = deliveryFilter.isFine() ? opened.first(0) : withoutTtlAtStart(opened);
         if (!untouched.isEmpty()) {
             return new Cut(untouched, untouched.nextOffset(), false);
         }
         long next = fromOffset;
         for (RecordBatch batch : opened.batches()) {
-            if (!sift(batch, next)) {
+            if (!applyFilter(batch, next)) {
                 next = Math.max(next, kept.get(kept.size() - 1).nextOffset());
                 break;
             }
@@ -114,7 +114,7 @@ public final class BatchCutter {
         if (withoutTtl.contains(batch.baseOffset(), batch.nextOffset())) {
             return true;
         }
-        if (sieve.hasTtl(batch)) {
+        if (deliveryFilter.hasTtl(batch)) {
             return false;
         }
         examinedBytes += batch.uncompressedSize();
@@ -123,17 +123,17 @@ public final class BatchCutter {
     }
 
     /** Adds the batch's matching records to the result. Returns false if they did not all fit. */
-    private boolean sift(RecordBatch batch, long fromOffset) {
+    private boolean applyFilter(RecordBatch batch, long fromOffset) {
         // The first batch was already scanned for TTL headers.
         boolean isFirst = examinedBytes == 0;
-        if (!sieve.isFine() && !isFirst && isWithoutTtl(batch)) {
+        if (!deliveryFilter.isFine() && !isFirst && isWithoutTtl(batch)) {
             return tryKeep(batch);
         }
-        if (sieve.hasExpired(batch)) {
+        if (deliveryFilter.hasExpired(batch)) {
             return true;
         }
         examinedBytes += batch.uncompressedSize();
-        List<ByteBuffer> records = BatchRecords.asStored(sieve.topic(), partition, batch);
+        List<ByteBuffer> records = BatchRecords.asStored(deliveryFilter.topic(), partition, batch);
         int first = (int) (fromOffset - batch.baseOffset());
         for (int at = first; at <= records.size(); at++) {
             if (at == records.size() || !admits(batch, records, at)) {
@@ -149,7 +149,7 @@ public final class BatchCutter {
     private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
         ByteBuffer record = records.get(number);
         return RecordCodec.isRecord(record)
-                && sieve.admits(
+                && deliveryFilter.admits(
                         batch, RecordCodec.withBoundedHeaders(record), attempts.of(batch.baseOffset() + number));
     }
 

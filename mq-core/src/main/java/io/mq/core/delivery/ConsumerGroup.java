@@ -134,7 +134,7 @@ final class ConsumerGroup {
 
     /** Returns the partitions of each member. Members without partitions are omitted. */
     Map<GroupMember, List<Integer>> partitionsByMember() {
-        return Assignment.byOwner(owners, topic.partitions());
+        return StickyAssignor.byOwner(owners, topic.partitions());
     }
 
     void join(GroupMember member) {
@@ -258,7 +258,7 @@ final class ConsumerGroup {
         if (claims.areAwaited()) {
             return;
         }
-        wanted = Assignment.balance(members, topic.partitions(), owners);
+        wanted = StickyAssignor.balance(members, topic.partitions(), owners);
         wanted.forEach((partition, member) -> {
             GroupMember owner = owners.get(partition);
             if (owner == null) {

@@ -76,18 +76,18 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if there are too many groups or members
      */
-    synchronized void join(String group, Topic topic, GroupMember member, Optional<Duty.Rejoin> rejoin, long nowNanos) {
+    synchronized void join(String group, Topic topic, GroupMember member, Optional<DeliveryRole.Rejoin> rejoin, long nowNanos) {
         Key key = new Key(group, topic.id());
         ConsumerGroup joined = groups.get(key);
         if (joined == null) {
-            requireRoomForGroup();
+            requireGroupCapacity();
             joined = new ConsumerGroup(group, topic, opener, this);
             groups.put(key, joined);
             byName.computeIfAbsent(group, name -> new ArrayList<>()).add(joined);
         }
         List<GroupMember> earlier = joined.named(member.id());
-        requireRoomForMember(joined.members().size() - earlier.size());
-        if (!earlier.isEmpty() && rejoin.filter(Duty.Rejoin::yields).isPresent()) {
+        requireMemberCapacity(joined.members().size() - earlier.size());
+        if (!earlier.isEmpty() && rejoin.filter(DeliveryRole.Rejoin::yields).isPresent()) {
             throw BrokerException.notLeading(
                     "consumer '%s' has already joined the group through another stream; subscribe again".formatted(member.id()));
         }
@@ -109,7 +109,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
                         Map.of("consumer_id", earlier.id())));
     }
 
-    private void requireRoomForGroup() {
+    private void requireGroupCapacity() {
         if (groups.size() < groupsMax) {
             return;
         }
@@ -128,7 +128,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         return byName.getOrDefault(group, List.of());
     }
 
-    private void requireRoomForMember(int others) {
+    private void requireMemberCapacity(int others) {
         if (others >= membersMax) {
             throw limitReached("members in this group", membersMax, "mq.limits.group-members-max");
         }
@@ -139,7 +139,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
                         Reason.LIMIT_REACHED,
                         "there are already %d %s; close some or raise %s".formatted(max, what, key),
                         Map.of("limit", key, "max", Integer.toString(max)))
-                .retryAfter(Subscriptions.ROOM_RETRY);
+                .retryAfter(Subscriptions.CAPACITY_RETRY);
     }
 
     synchronized void leave(String group, Topic topic, GroupMember member) {

@@ -18,14 +18,14 @@ public record DeliveryConfig(Duration stallTimeout, int subscriptionsMax, int gr
     /**
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if {@code open} has already reached the subscription limit
      */
-    public void requireRoom(int open) {
+    public void requireCapacity(int open) {
         if (open >= subscriptionsMax) {
             throw BrokerException.of(
                             Reason.LIMIT_REACHED,
                             "there are already %d subscriptions; close some or raise mq.limits.subscriptions-max"
                                     .formatted(open),
                             Map.of("limit", "mq.limits.subscriptions-max", "max", Integer.toString(subscriptionsMax)))
-                    .retryAfter(Subscriptions.ROOM_RETRY);
+                    .retryAfter(Subscriptions.CAPACITY_RETRY);
         }
     }
 }

@@ -32,7 +32,7 @@ public record DeliveryContext(
         LongSupplier nanoClock,
         DeliveryListener listener,
         Consumer<IOException> onReadFailed,
-        SliceOpener opener,
+        SliceDecryptor opener,
         BatchCache batches,
         ReadBuffers readBuffers,
         ReadBuffers openedBuffers,
@@ -45,7 +45,7 @@ public record DeliveryContext(
             LongSupplier nanoClock,
             DeliveryListener listener,
             Consumer<IOException> onReadFailed,
-            SliceOpener opener,
+            SliceDecryptor opener,
             MemoryAccount batchCache) {
         this(
                 executor,

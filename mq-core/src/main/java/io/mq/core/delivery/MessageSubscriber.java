@@ -18,7 +18,7 @@ public interface MessageSubscriber extends Subscriber {
      * Returns whether the subscriber can accept a record of this size. After returning false, the subscriber must
      * report that it is not ready until it can accept the record.
      */
-    default boolean hasRoom(int bytes) {
+    default boolean canAccept(int bytes) {
         return true;
     }
 
@@ -48,8 +48,8 @@ public interface MessageSubscriber extends Subscriber {
                 ByteBuffer record = records.get(number);
                 int size = record.remaining();
                 try {
-                    if (slice.sieve().admits(batch, record, slice.attempts().of(offset))) {
-                        if (!hasRoom(size)) {
+                    if (slice.deliveryFilter().admits(batch, record, slice.attempts().of(offset))) {
+                        if (!canAccept(size)) {
                             return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
                         }
                         deliver(new Delivery(

@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
  * Reads one partition for one subscription. Only the subscription's serialized tasks may use it, except for
  * {@link #position} and {@link #isAtEnd}, which are thread-safe.
  */
-final class PartitionReader implements Tenure {
+final class PartitionReader implements SubscriberAssignment {
 
     /** The minimum value of {@link #cutBatchesMax}, used for a subscriber that accepts few messages at a time. */
     private static final int CUT_BATCHES_MIN = 16;
@@ -117,7 +117,7 @@ final class PartitionReader implements Tenure {
     }
 
     @Override
-    public void fed(long nextOffset) {
+    public void fetchedUpTo(long nextOffset) {
         if (nextOffset > position) {
             position = nextOffset;
             attempts.sent(nextOffset);
@@ -135,7 +135,7 @@ final class PartitionReader implements Tenure {
     }
 
     /** Sets a listener that receives the next offset after each send. */
-    PartitionReader telling(LongConsumer listener) {
+    PartitionReader withSendListener(LongConsumer listener) {
         onSent = listener;
         return this;
     }
@@ -173,14 +173,14 @@ final class PartitionReader implements Tenure {
     int sendSome(Subscriber subscriber, DeliveryContext context) throws IOException {
         try {
             IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
-            Sieve sieve = sieve(context);
+            DeliveryFilter deliveryFilter = deliveryFilter(context);
             int bytesMax = Math.min(
-                    subscriber.readBytesMax(), sieve.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
+                    subscriber.readBytesMax(), deliveryFilter.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
             boolean takesMessages = subscriber instanceof MessageSubscriber;
-            LogSlice slice = takesMessages || isSifting || sieve.isFine()
+            LogSlice slice = takesMessages || isSifting || deliveryFilter.isFine()
                     ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
                     : log.read(cursor, bytesMax, buffers);
-            return send(slice, sieve, subscriber, context);
+            return send(slice, deliveryFilter, subscriber, context);
         } catch (OffsetOutOfRangeException e) {
             // Retention has deleted the reader's position, so continue at the new log start.
             cursor.moveTo(e.start());
@@ -198,8 +198,8 @@ final class PartitionReader implements Tenure {
      * @throws IOException if stored data fails its checksum
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
-        Sieve sieve = sieve(context);
-        if (sieve.isFine()) {
+        DeliveryFilter deliveryFilter = deliveryFilter(context);
+        if (deliveryFilter.isFine()) {
             return OptionalInt.empty();
         }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
@@ -207,28 +207,28 @@ final class PartitionReader implements Tenure {
         if (subscriber instanceof MessageSubscriber || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), slice)) {
             slice = BatchCache.smallBatchesOf(slice, subscriber.readBytesMax());
         }
-        return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, sieve, subscriber, context));
+        return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, deliveryFilter, subscriber, context));
     }
 
-    private Sieve sieve(DeliveryContext context) {
-        return Sieve.of(state, topic, group, context.clock().millis());
+    private DeliveryFilter deliveryFilter(DeliveryContext context) {
+        return DeliveryFilter.of(state, topic, group, context.clock().millis());
     }
 
     private static IntFunction<ByteBuffer> buffers(Subscriber subscriber, ReadBuffers reused) {
         return subscriber.keepsBytes() ? ByteBuffer::allocate : reused;
     }
 
-    private int send(LogSlice slice, Sieve sieve, Subscriber subscriber, DeliveryContext context) throws IOException {
+    private int send(LogSlice slice, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) throws IOException {
         if (slice.isEmpty()) {
             return 0;
         }
-        LogSlice opened = context.opener().open(partition, log, slice, buffers(subscriber, context.openedBuffers()));
+        LogSlice opened = context.opener().decrypt(partition, log, slice, buffers(subscriber, context.openedBuffers()));
         long from = cursor.nextOffset();
         long next = subscriber instanceof MessageSubscriber
-                ? offer(opened, from, sieve, subscriber, context).nextOffset()
-                : offerBatches(opened, sieve, subscriber, context);
+                ? offer(opened, from, deliveryFilter, subscriber, context).nextOffset()
+                : offerBatches(opened, deliveryFilter, subscriber, context);
         cursor.moveTo(next, slice, slice.bytesBefore(next));
-        long unexpired = sieve.resumeAt(log, slice, next);
+        long unexpired = deliveryFilter.resumeAt(log, slice, next);
         if (unexpired > next) {
             cursor.moveTo(unexpired);
         }
@@ -238,24 +238,24 @@ final class PartitionReader implements Tenure {
     }
 
     /** Filters the batches, offers them to the subscriber, and returns the offset at which to continue. */
-    private long offerBatches(LogSlice opened, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
+    private long offerBatches(LogSlice opened, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
         long from = cursor.nextOffset();
-        BatchCutter.Cut cut = new BatchCutter(sieve, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
+        BatchCutter.Cut cut = new BatchCutter(deliveryFilter, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
                 .cut(opened, from);
         isSifting = cut.isSifted();
         if (cut.slice().isEmpty()) {
             return cut.nextOffset();
         }
-        PartitionSlice.Taken taken = offer(cut.slice(), sentUpTo, sieve, subscriber, context);
+        PartitionSlice.Taken taken = offer(cut.slice(), sentUpTo, deliveryFilter, subscriber, context);
         sentUpTo = taken.nextOffset();
         cutBatchesMax = Math.max(CUT_BATCHES_MIN, 2 * taken.messages());
         return sentUpTo == cut.slice().nextOffset() ? cut.nextOffset() : Math.max(from, sentUpTo);
     }
 
     private PartitionSlice.Taken offer(
-            LogSlice slice, long from, Sieve sieve, Subscriber subscriber, DeliveryContext context) {
+            LogSlice slice, long from, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
         PartitionSlice.Taken taken =
-                subscriber.take(new PartitionSlice(topic, partition, generation, from, slice, attempts, sieve));
+                subscriber.take(new PartitionSlice(topic, partition, generation, from, slice, attempts, deliveryFilter));
         if (taken.unreadable() > 0) {
             context.listener().passedOver(topic, taken.unreadable());
         }

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  *
  * @param generation the generation of the assignment under which the slice is sent
  * @param fromOffset the first offset to send, unless it falls into a gap
- * @param sieve the filter that a {@link MessageSubscriber} applies to each message
+ * @param deliveryFilter the filter that a {@link MessageSubscriber} applies to each message
  */
 public record PartitionSlice(
         Topic topic,
@@ -22,7 +22,7 @@ public record PartitionSlice(
         long fromOffset,
         LogSlice slice,
         DeliveryAttempts attempts,
-        Sieve sieve) {
+        DeliveryFilter deliveryFilter) {
 
     /**
      * The part of a slice that a subscriber accepted.
@@ -43,7 +43,7 @@ public record PartitionSlice(
             batches++;
         }
         return new PartitionSlice(
-                topic, partition, generation, fromOffset, slice.first(Math.max(1, batches)), attempts, sieve);
+                topic, partition, generation, fromOffset, slice.first(Math.max(1, batches)), attempts, deliveryFilter);
     }
 
     /**

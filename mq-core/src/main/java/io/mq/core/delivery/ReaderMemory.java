@@ -28,7 +28,7 @@ final class ReaderMemory {
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the partitions do not fit
      */
-    static void requireRoom(MemoryAccount account, int partitions) {
+    static void requireMemory(MemoryAccount account, int partitions) {
         if (account.used() + bytes(partitions) > limit(account)) {
             throw refusal(account);
         }
@@ -60,6 +60,6 @@ final class ReaderMemory {
 
     private static BrokerException refusal(MemoryAccount account) {
         return account.refusal(Reason.LIMIT_REACHED, "close some subscriptions, read fewer partitions")
-                .retryAfter(Subscriptions.ROOM_RETRY);
+                .retryAfter(Subscriptions.CAPACITY_RETRY);
     }
 }

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
  * @param client the client's address, for display
  * @param partition restricts the subscription to one partition; allowed only without a group
  * @param start where to start in a partition that has no committed offset
- * @param home the routing key that selects the serving node in a cluster. It is the same for all members of a group,
+ * @param routingKey the routing key that selects the serving node in a cluster. It is the same for all members of a group,
  *     and for all topics of one call.
  */
 public record SubscribeRequest(
@@ -21,13 +21,13 @@ public record SubscribeRequest(
         String client,
         OptionalInt partition,
         StartPosition start,
-        String home,
-        Duty duty) {
+        String routingKey,
+        DeliveryRole role) {
 
     /** Creates the request for a call that subscribes to a single topic. */
     public SubscribeRequest(
             String topic, String group, String consumerId, String client, OptionalInt partition, StartPosition start) {
-        this(topic, group, consumerId, client, partition, start, group.isEmpty() ? topic : group, Duty.WHOLE);
+        this(topic, group, consumerId, client, partition, start, group.isEmpty() ? topic : group, DeliveryRole.WHOLE);
     }
 
     public boolean hasGroup() {
@@ -35,19 +35,19 @@ public record SubscribeRequest(
     }
 
     public SubscribeRequest withConsumerId(String name) {
-        return new SubscribeRequest(topic, group, name, client, partition, start, home, duty);
+        return new SubscribeRequest(topic, group, name, client, partition, start, routingKey, role);
     }
 
-    public SubscribeRequest with(Duty other) {
-        return new SubscribeRequest(topic, group, consumerId, client, partition, start, home, other);
+    public SubscribeRequest with(DeliveryRole other) {
+        return new SubscribeRequest(topic, group, consumerId, client, partition, start, routingKey, other);
     }
 
-    Optional<Duty.Rejoin> rejoin() {
-        return duty instanceof Duty.Assigning assigning ? assigning.rejoin() : Optional.empty();
+    Optional<DeliveryRole.Rejoin> rejoin() {
+        return role instanceof DeliveryRole.Assigning assigning ? assigning.rejoin() : Optional.empty();
     }
 
     /** Returns whether this node sends messages to the subscriber, as opposed to only assigning partitions. */
     boolean sends() {
-        return !(duty instanceof Duty.Assigning);
+        return !(role instanceof DeliveryRole.Assigning);
     }
 }

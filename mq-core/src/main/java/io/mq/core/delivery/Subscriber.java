@@ -51,7 +51,7 @@ public interface Subscriber {
     PartitionSlice.Taken take(PartitionSlice slice);
 
     /** Called when a partition is assigned, before any of its messages are sent. */
-    default void assigned(Tenure tenure) {}
+    default void assigned(SubscriberAssignment assignment) {}
 
     /**
      * Called when a partition is revoked. No more of its messages follow.

@@ -304,7 +304,7 @@ public final class Subscription {
         try {
             hasMore = work.getAsBoolean();
         } catch (RuntimeException | Error e) {
-            endBrokenly(e);
+            endAfterFailure(e);
         } finally {
             if (hasMore) {
                 state.set(SCHEDULED);
@@ -318,7 +318,7 @@ public final class Subscription {
         }
     }
 
-    private void endBrokenly(Throwable e) {
+    private void endAfterFailure(Throwable e) {
         LOG.log(Level.ERROR, "Delivery to a subscriber failed unexpectedly", e);
         try {
             end(BrokerException.caused(Reason.INTERNAL, "delivery failed: " + e, e));

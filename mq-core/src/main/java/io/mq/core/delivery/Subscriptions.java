@@ -31,14 +31,14 @@ import java.util.function.Supplier;
 public final class Subscriptions {
 
     /** The retry delay suggested to a client that hits a subscription limit. Capacity is often freed quickly. */
-    public static final Duration ROOM_RETRY = Duration.ofSeconds(1);
+    public static final Duration CAPACITY_RETRY = Duration.ofSeconds(1);
 
     private final StateView state;
     private final DeliveryContext context;
     private final DeliveryConfig config;
     private final MemoryAccount memory;
     private final InstantSource clock;
-    private final ReaderHomes homes;
+    private final SubscriptionAdmission admission;
     private final ConsumerGroups groups;
 
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
@@ -83,14 +83,14 @@ public final class Subscriptions {
             MemoryAccount memory,
             GroupStarts starts,
             GroupAssigner assigner,
-            ReaderHomes homes,
+            SubscriptionAdmission admission,
             InstantSource clock) {
         this.state = state;
         this.context = context;
         this.config = config;
         this.memory = memory;
         this.clock = clock;
-        this.homes = homes;
+        this.admission = admission;
         this.groups = new ConsumerGroups(
                 state, this::openingCommitted, starts, assigner, config.groupsMax(), config.groupMembersMax());
     }
@@ -112,17 +112,17 @@ public final class Subscriptions {
      * @param catchUp returns a future that completes when this node has caught up with the other nodes
      * @throws BrokerException in the same cases as {@link #subscribe}
      */
-    public Feed feed(
+    public FetchSession openFetchSession(
             SubscribeRequest asked,
             OptionalInt shard,
             Subscriber subscriber,
             Supplier<CompletableFuture<Void>> catchUp) {
-        SubscribeRequest request = asked.with(new Duty.Feeding(shard));
+        SubscribeRequest request = asked.with(new DeliveryRole.FetchServing(shard));
         Topic topic = admit(request);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         Subscription subscription = open(Live.notGrowing(topic, request), subscriber, () -> ended.complete(null));
         catchUp(topic, request, subscription);
-        return new Feed(state, topic, request.group(), shard, subscription, ended, catchUp);
+        return new FetchSession(state, topic, request.group(), shard, subscription, ended, catchUp);
     }
 
     private Topic admit(SubscribeRequest request) {
@@ -132,11 +132,11 @@ public final class Subscriptions {
         }
         Topic topic = state.requireTopic(request.topic());
         request.partition().ifPresent(partition -> Catalog.require(topic, partition));
-        config.requireRoom(counter(request).get());
+        config.requireCapacity(counter(request).get());
         boolean readsAll = !request.hasGroup()
                 && request.partition().isEmpty()
-                && request.duty().equals(Duty.WHOLE);
-        ReaderMemory.requireRoom(memory, readsAll ? topic.partitions() : 1);
+                && request.role().equals(DeliveryRole.WHOLE);
+        ReaderMemory.requireMemory(memory, readsAll ? topic.partitions() : 1);
         return topic;
     }
 
@@ -146,7 +146,7 @@ public final class Subscriptions {
 
     private Optional<BrokerException> refusal(SubscribeRequest request) {
         BrokerException forGood = closedFor;
-        return forGood == null ? homes.refusal(request) : Optional.of(forGood);
+        return forGood == null ? admission.refusal(request) : Optional.of(forGood);
     }
 
     private Subscription joinGroup(Topic topic, SubscribeRequest request, Subscriber subscriber) {
@@ -356,7 +356,7 @@ public final class Subscriptions {
      * changed.
      */
     public void endElsewhere() {
-        live.forEach((subscription, reader) -> homes.refusal(reader.request).ifPresent(subscription::endLater));
+        live.forEach((subscription, reader) -> admission.refusal(reader.request).ifPresent(subscription::endLater));
     }
 
     /** Returns a future that completes when {@link #endAll} has notified the last subscriber. */

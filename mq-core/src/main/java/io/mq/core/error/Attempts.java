@@ -19,38 +19,38 @@ public final class Attempts {
     /**
      * Runs an operation, and retries it after retriable failures.
      *
-     * @param isInVain tests whether a failure is retriable
+     * @param isRetriable tests whether a failure is retriable
      * @return a future that fails with {@link Reason#NOT_LEADER} if the retries are exhausted
      */
-    public static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain) {
+    public static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isRetriable) {
         return of(
                 attempt,
-                isInVain,
+                isRetriable,
                 last -> BrokerException.notLeading("the cluster cannot commit changes at the moment; retry"));
     }
 
-    /** @param verdict maps the last failure to the error that is reported when the retries are exhausted */
+    /** @param finalError maps the last failure to the error that is reported when the retries are exhausted */
     public static <T> CompletableFuture<T> of(
-            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isInVain, UnaryOperator<Throwable> verdict) {
-        return next(attempt, isInVain, verdict, MAX);
+            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isRetriable, UnaryOperator<Throwable> finalError) {
+        return next(attempt, isRetriable, finalError, MAX);
     }
 
     private static <T> CompletableFuture<T> next(
             Supplier<CompletableFuture<T>> attempt,
-            Predicate<Throwable> isInVain,
-            UnaryOperator<Throwable> verdict,
+            Predicate<Throwable> isRetriable,
+            UnaryOperator<Throwable> finalError,
             int left) {
         return attempt.get().exceptionallyCompose(failure -> {
-            if (!isInVain.test(Failures.cause(failure))) {
+            if (!isRetriable.test(Failures.cause(failure))) {
                 return CompletableFuture.failedFuture(failure);
             }
             if (left == 1) {
-                return CompletableFuture.failedFuture(verdict.apply(failure));
+                return CompletableFuture.failedFuture(finalError.apply(failure));
             }
             Executor later =
                     CompletableFuture.delayedExecutor(BETWEEN.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
             return CompletableFuture.runAsync(() -> {}, later)
-                    .thenCompose(waited -> next(attempt, isInVain, verdict, left - 1));
+                    .thenCompose(waited -> next(attempt, isRetriable, finalError, left - 1));
         });
     }
 }

@@ -58,7 +58,7 @@ public final class FileJournal extends QueuedJournal {
         this.listener = listener;
         this.files = files;
         this.nextIndex = nextIndex;
-        this.blockBuffer = newBlockBuffer(JournalBlock.padded(config.roundBytesMax()));
+        this.blockBuffer = newBlockBuffer(JournalBlock.padded(config.groupCommitBytesMax()));
     }
 
     /**
@@ -93,9 +93,9 @@ public final class FileJournal extends QueuedJournal {
     void take() {
         while (true) {
             runViews();
-            Round round = queue.pollInto(new Round(config.roundBytesMax(), config.placedBytesMin()));
-            if (!round.isEmpty()) {
-                write(round);
+            GroupCommit groupCommit = queue.pollInto(new GroupCommit(config.groupCommitBytesMax(), config.placedBytesMin()));
+            if (!groupCommit.isEmpty()) {
+                write(groupCommit);
             } else if (queue.isThrough()) {
                 return;
             } else if (!isRevealed && isHealthy()) {
@@ -119,77 +119,77 @@ public final class FileJournal extends QueuedJournal {
      * Performs one group commit: makes the commands durable, applies them and completes their futures. The futures
      * complete last, so that an acknowledged write is already visible to readers.
      */
-    private void write(Round round) {
+    private void write(GroupCommit groupCommit) {
         if (!isHealthy()) {
-            fail(round, Refusals.failed(queue.failure()));
+            fail(groupCommit, JournalErrors.failed(queue.failure()));
             return;
         }
         List<Runnable> completions;
         try {
-            if (!files.ensureRoomFor(round.blockBytes(), nextIndex)) {
-                fail(round, Refusals.diskFull(config.fileBytes()));
+            if (!files.ensureRoomFor(groupCommit.blockBytes(), nextIndex)) {
+                fail(groupCommit, JournalErrors.diskFull(config.fileBytes()));
                 return;
             }
-            completions = round.isPlaced() ? placeAndPersist(round) : persistAndApply(round);
-            nextIndex += round.size();
+            completions = groupCommit.isPlaced() ? placeAndPersist(groupCommit) : persistAndApply(groupCommit);
+            nextIndex += groupCommit.size();
             isRevealed = stateMachine.reveal();
         } catch (IOException | RuntimeException | Error e) {
             stop(e);
-            fail(round, Refusals.inDoubt(e));
+            fail(groupCommit, JournalErrors.inDoubt(e));
             return;
         }
-        queue.settle(round);
+        queue.settle(groupCommit);
         completions.forEach(Runnable::run);
     }
 
-    private List<Runnable> persistAndApply(Round round) throws IOException {
-        encode(round, UnaryOperator.identity());
-        persist(round, 0, 0);
-        return round.apply(stateMachine, nextIndex);
+    private List<Runnable> persistAndApply(GroupCommit groupCommit) throws IOException {
+        encode(groupCommit, UnaryOperator.identity());
+        persist(groupCommit, 0, 0);
+        return groupCommit.apply(stateMachine, nextIndex);
     }
 
     /**
      * Applies the appends and fsyncs their large batches directly into the segments. The journal block then needs only
      * the headers of those batches.
      */
-    private List<Runnable> placeAndPersist(Round round) throws IOException {
-        List<Runnable> completions = round.apply(stateMachine, nextIndex);
+    private List<Runnable> placeAndPersist(GroupCommit groupCommit) throws IOException {
+        List<Runnable> completions = groupCommit.apply(stateMachine, nextIndex);
         long start = System.nanoTime();
         Set<RecordBatch> placed = stateMachine.forceIntoSegments(config.placedBytesMin());
         long placeNanos = System.nanoTime() - start;
         encode(
-                round,
+                groupCommit,
                 command -> command instanceof AppendCommand append && placed.contains(append.batch())
                         ? PlacedAppendCommand.of(append)
                         : command);
         long placedBytes = placed.stream().mapToLong(RecordBatch::sizeInBytes).sum();
-        persist(round, placedBytes, placeNanos);
+        persist(groupCommit, placedBytes, placeNanos);
         return completions;
     }
 
     /** Encodes the commands into the block buffer. {@code form} maps each command to the command to be journaled. */
-    private void encode(Round round, UnaryOperator<Command<?>> form) {
-        if (round.blockBytes() > blockBuffer.capacity()) {
-            blockBuffer = newBlockBuffer(round.blockBytes());
+    private void encode(GroupCommit groupCommit, UnaryOperator<Command<?>> form) {
+        if (groupCommit.blockBytes() > blockBuffer.capacity()) {
+            blockBuffer = newBlockBuffer(groupCommit.blockBytes());
         }
         blockBuffer.clear();
         JournalBlock.begin(blockBuffer);
-        for (Entry<?> entry : round.entries()) {
+        for (Entry<?> entry : groupCommit.entries()) {
             JournalBlock.add(blockBuffer, form.apply(entry.command()));
         }
     }
 
     /** Writes the block buffer to the current journal file and fsyncs the file. */
-    private void persist(Round round, long placedBytes, long placeNanos) throws IOException {
+    private void persist(GroupCommit groupCommit, long placedBytes, long placeNanos) throws IOException {
         JournalFile file = files.current();
-        JournalBlock.seal(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, round.size());
+        JournalBlock.seal(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, groupCommit.size());
         int size = blockBuffer.flip().remaining();
         file.append(blockBuffer);
         long start = System.nanoTime();
         file.force();
         long forceNanos = System.nanoTime() - start;
-        files.forced(round.blockBytes(), nextIndex + round.size() - 1);
-        listener.roundForced(round.size(), size, placedBytes, placeNanos + forceNanos);
+        files.forced(groupCommit.blockBytes(), nextIndex + groupCommit.size() - 1);
+        listener.groupCommitSynced(groupCommit.size(), size, placedBytes, placeNanos + forceNanos);
     }
 
     private void reveal() {
@@ -206,9 +206,9 @@ public final class FileJournal extends QueuedJournal {
         LOG.log(Level.ERROR, "The journal has failed and accepts no more commands until mq is restarted", cause);
     }
 
-    private void fail(Round round, BrokerException answer) {
-        queue.settle(round);
-        round.refuse(answer);
+    private void fail(GroupCommit groupCommit, BrokerException answer) {
+        queue.settle(groupCommit);
+        groupCommit.refuse(answer);
     }
 
     private static ByteBuffer newBlockBuffer(int bytes) {

@@ -4,21 +4,21 @@ package io.mq.core.journal;
  * The size limits of a {@link FileJournal}, in bytes.
  *
  * @param fileBytes the size of each preallocated file
- * @param roundBytesMax the maximum size of a group commit, unless a single command is larger
+ * @param groupCommitBytesMax the maximum size of a group commit, unless a single command is larger
  * @param queueBytesMax the maximum total size of the queued commands; further commands are refused
  * @param placedBytesMin the threshold for journaling by reference: if a group commit appends at least this much to a
  *     partition, the batches are fsynced into the segment and only their headers are journaled
  */
-public record JournalConfig(int fileBytes, int roundBytesMax, int queueBytesMax, int placedBytesMin) {
+public record JournalConfig(int fileBytes, int groupCommitBytesMax, int queueBytesMax, int placedBytesMin) {
 
     public JournalConfig {
-        if (roundBytesMax > fileBytes / 2) {
+        if (groupCommitBytesMax > fileBytes / 2) {
             throw new IllegalArgumentException(
-                    "a journal file of %d bytes must hold two group commits of %d bytes".formatted(fileBytes, roundBytesMax));
+                    "a journal file of %d bytes must hold two group commits of %d bytes".formatted(fileBytes, groupCommitBytesMax));
         }
-        if (queueBytesMax < roundBytesMax) {
+        if (queueBytesMax < groupCommitBytesMax) {
             throw new IllegalArgumentException("the journal's queue of %d bytes must hold a group commit of %d bytes"
-                    .formatted(queueBytesMax, roundBytesMax));
+                    .formatted(queueBytesMax, groupCommitBytesMax));
         }
     }
 

@@ -12,7 +12,7 @@ public interface JournalListener {
      * @param placedBytes the size of the batches that were fsynced directly into their segments
      * @param forceNanos the time taken by the journal's fsync, plus the time to write and fsync those batches
      */
-    void roundForced(int commands, int bytes, long placedBytes, long forceNanos);
+    void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos);
 
     /**
      * Called when a Raft log entry has been applied, regardless of which node proposed it.

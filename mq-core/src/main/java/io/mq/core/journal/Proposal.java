@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Proposal {
 
-    private final Round round;
+    private final GroupCommit groupCommit;
     private final ByteBuffer entry;
     private final Runnable onSettled;
     private final Runnable onAnswered;
@@ -30,20 +30,20 @@ public final class Proposal {
      * @param onSettled runs once, before the commands' futures are completed
      * @param onAnswered runs once, after the commands' futures are completed
      */
-    Proposal(Round round, Runnable onSettled, Runnable onAnswered) {
-        this.round = round;
-        this.entry = encode(round);
+    Proposal(GroupCommit groupCommit, Runnable onSettled, Runnable onAnswered) {
+        this.groupCommit = groupCommit;
+        this.entry = encode(groupCommit);
         this.onSettled = onSettled;
         this.onAnswered = onAnswered;
     }
 
     /** Encodes the commands as a {@link JournalBlock}, so that the entry carries a checksum between nodes. */
-    private static ByteBuffer encode(Round round) {
-        ByteBuffer entry = ByteBuffer.allocate(round.blockBytes()).order(ByteOrder.LITTLE_ENDIAN);
+    private static ByteBuffer encode(GroupCommit groupCommit) {
+        ByteBuffer entry = ByteBuffer.allocate(groupCommit.blockBytes()).order(ByteOrder.LITTLE_ENDIAN);
         JournalBlock.begin(entry);
-        round.entries().forEach(each -> JournalBlock.add(entry, each.command()));
+        groupCommit.entries().forEach(each -> JournalBlock.add(entry, each.command()));
         int size = entry.position();
-        JournalBlock.seal(entry, 0, 0, 0, JournalBlock.COMMANDS, round.size());
+        JournalBlock.seal(entry, 0, 0, 0, JournalBlock.COMMANDS, groupCommit.size());
         return entry.flip().limit(size).asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -59,12 +59,12 @@ public final class Proposal {
 
     /** Returns whether every command in this proposal has one of the given types. */
     public boolean hasOnly(Set<CommandType> types) {
-        return round.entries().stream()
+        return groupCommit.entries().stream()
                 .allMatch(each -> types.contains(each.command().type()));
     }
 
     int commands() {
-        return round.size();
+        return groupCommit.size();
     }
 
     long ageNanos() {
@@ -73,17 +73,17 @@ public final class Proposal {
 
     /** Fails the commands' futures. Use this only if the entry is certain never to be committed. */
     public void refuse(BrokerException answer) {
-        settle(() -> round.refuse(answer));
+        settle(() -> groupCommit.refuse(answer));
     }
 
     /** Fails the commands' futures with {@code OUTCOME_UNKNOWN}, because the entry may or may not be committed. */
     public void doubt(Throwable cause) {
-        settle(() -> round.refuse(Refusals.inDoubt(cause)));
+        settle(() -> groupCommit.refuse(JournalErrors.inDoubt(cause)));
     }
 
     /** Applies the commands, and returns the actions that complete their futures. */
     List<Runnable> apply(StateMachine stateMachine, long index) {
-        return round.applyAsOne(stateMachine, index);
+        return groupCommit.applyAsOne(stateMachine, index);
     }
 
     /** Runs the action that completes the futures, unless this proposal has already been completed. */

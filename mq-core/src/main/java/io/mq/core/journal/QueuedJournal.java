@@ -83,10 +83,10 @@ abstract class QueuedJournal implements Journal {
         int level = levelOf(command);
         return level <= stateMachine.featureLevel()
                 ? queue.submit(command)
-                : CompletableFuture.failedFuture(Refusals.tooNew(level));
+                : CompletableFuture.failedFuture(JournalErrors.tooNew(level));
     }
 
-    /** Returns the minimum {@linkplain io.mq.core.command.Levels feature level} required to journal a command. */
+    /** Returns the minimum {@linkplain io.mq.core.command.FeatureLevels feature level} required to journal a command. */
     int levelOf(Command<?> command) {
         return command.type().level();
     }

@@ -1,7 +1,7 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
@@ -92,7 +92,7 @@ public final class RaftJournal extends QueuedJournal {
     @Override
     int levelOf(Command<?> command) {
         int level = super.levelOf(command);
-        return command.sizeInBytes() > FIRST_LEVEL_BYTES_MAX ? Math.max(level, Levels.LEVELS) : level;
+        return command.sizeInBytes() > FIRST_LEVEL_BYTES_MAX ? Math.max(level, FeatureLevels.LEVELS) : level;
     }
 
     // Methods that run on the proposer thread.
@@ -106,9 +106,9 @@ public final class RaftJournal extends QueuedJournal {
                 continue;
             }
             mayBeInFlight.acquireUninterruptibly();
-            Round round = queue.pollInto(new Round(config.entryBytesMax(), Integer.MAX_VALUE));
-            if (!round.isEmpty()) {
-                propose(round);
+            GroupCommit groupCommit = queue.pollInto(new GroupCommit(config.entryBytesMax(), Integer.MAX_VALUE));
+            if (!groupCommit.isEmpty()) {
+                propose(groupCommit);
                 continue;
             }
             mayBeInFlight.release();
@@ -141,21 +141,21 @@ public final class RaftJournal extends QueuedJournal {
      * Proposes a group of commands as one entry. The caller must hold a permit of {@link #mayBeInFlight}. The permit is
      * released when the proposal completes, whatever the outcome.
      */
-    private void propose(Round round) {
+    private void propose(GroupCommit groupCommit) {
         Throwable failure = queue.failure();
         if (failure != null) {
-            queue.settle(round);
+            queue.settle(groupCommit);
             mayBeInFlight.release();
-            round.refuse(Refusals.failed(failure));
+            groupCommit.refuse(JournalErrors.failed(failure));
             return;
         }
         Proposal[] self = new Proposal[1];
         Runnable onSettled = () -> {
             inFlight.remove(self[0]);
-            queue.settle(round);
+            queue.settle(groupCommit);
         };
         // Release the permit only after the futures are completed, because awaitNoneInFlight() relies on that order.
-        Proposal proposal = new Proposal(round, onSettled, mayBeInFlight::release);
+        Proposal proposal = new Proposal(groupCommit, onSettled, mayBeInFlight::release);
         self[0] = proposal;
         inFlight.add(proposal);
         log.propose(proposal);

@@ -53,17 +53,17 @@ final class WorkQueue {
     <R> CompletableFuture<R> submit(Command<R> command) {
         int size = CommandCodec.sizeOf(command);
         if (size > commandBytesMax) {
-            return CompletableFuture.failedFuture(Refusals.tooLarge(size, commandBytesMax));
+            return CompletableFuture.failedFuture(JournalErrors.tooLarge(size, commandBytesMax));
         }
         if (isDraining) {
-            return CompletableFuture.failedFuture(Refusals.shuttingDown());
+            return CompletableFuture.failedFuture(JournalErrors.shuttingDown());
         }
         if (failure != null) {
-            return CompletableFuture.failedFuture(Refusals.failed(failure));
+            return CompletableFuture.failedFuture(JournalErrors.failed(failure));
         }
         if (queuedBytes.addAndGet(size) > queueBytesMax && queuedBytes.get() != size) {
             queuedBytes.addAndGet(-size);
-            return CompletableFuture.failedFuture(Refusals.busy(queuedBytes.get()));
+            return CompletableFuture.failedFuture(JournalErrors.busy(queuedBytes.get()));
         }
         Entry<R> entry = new Entry<>(command, size, new CompletableFuture<>());
         add(entry);
@@ -120,8 +120,8 @@ final class WorkQueue {
     }
 
     /** Frees the queue capacity that was used by the commands of a completed group commit. */
-    void settle(Round round) {
-        queuedBytes.addAndGet(-round.commandBytes());
+    void settle(GroupCommit groupCommit) {
+        queuedBytes.addAndGet(-groupCommit.commandBytes());
     }
 
     // Methods that only the journal thread may call.
@@ -136,11 +136,11 @@ final class WorkQueue {
     }
 
     /** Moves commands from the head of the queue into a group commit, for as long as the group accepts them. */
-    Round pollInto(Round round) {
-        while (queue.peek() instanceof Entry<?> next && round.add(next)) {
+    GroupCommit pollInto(GroupCommit groupCommit) {
+        while (queue.peek() instanceof Entry<?> next && groupCommit.add(next)) {
             queue.poll();
         }
-        return round;
+        return groupCommit;
     }
 
     /** Returns whether the queue is closed and empty. */
@@ -168,7 +168,7 @@ final class WorkQueue {
     }
 
     private void refuseLateWork() {
-        BrokerException answer = failure == null ? Refusals.shuttingDown() : Refusals.failed(failure);
+        BrokerException answer = failure == null ? JournalErrors.shuttingDown() : JournalErrors.failed(failure);
         for (Work late = queue.poll(); late != null; late = queue.poll()) {
             late.refuse(answer);
         }

@@ -5,15 +5,15 @@ package io.mq.core.message;
  *
  * @param topicId the topic's id in the catalog. Ids are never reused, so a topic that is deleted and recreated with the
  *     same name has a different id.
- * @param partition the zero-based partition number; negative for a {@linkplain Lane side log}
+ * @param partition the zero-based partition number; negative for a {@linkplain SideLogKind side log}
  */
 public record PartitionId(int topicId, int partition) implements Comparable<PartitionId> {
     /** A prime that is larger than any partition count. */
     private static final int HASH_FACTOR = 1_000_003;
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored id of a side log.
-    public PartitionId side(Lane lane) {
-        return new PartitionId(topicId, ~(partition * Lane.MAX + lane.ordinal()));
+    public PartitionId side(SideLogKind sideLogKind) {
+        return new PartitionId(topicId, ~(partition * SideLogKind.MAX + sideLogKind.ordinal()));
     }
 
     public boolean isSide() {
@@ -22,12 +22,12 @@ public record PartitionId(int topicId, int partition) implements Comparable<Part
 
     /** Returns the partition that owns this side log, or this id if it is not a side log. */
     public PartitionId main() {
-        return isSide() ? new PartitionId(topicId, ~partition / Lane.MAX) : this;
+        return isSide() ? new PartitionId(topicId, ~partition / SideLogKind.MAX) : this;
     }
 
     /** Returns the display name, such as {@code 3} for a partition or {@code 3.1} for one of its side logs. */
     public String name() {
-        return isSide() ? main().partition + "." + ~partition % Lane.MAX : Integer.toString(partition);
+        return isSide() ? main().partition + "." + ~partition % SideLogKind.MAX : Integer.toString(partition);
     }
 
     /**

@@ -21,6 +21,6 @@ public final class ScheduleId {
         }
         PartitionId partition = new PartitionId(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
         return new Place(
-                partition.side(Lane.values()[Integer.parseInt(parts.group(3))]), Long.parseLong(parts.group(4)));
+                partition.side(SideLogKind.values()[Integer.parseInt(parts.group(3))]), Long.parseLong(parts.group(4)));
     }
 }

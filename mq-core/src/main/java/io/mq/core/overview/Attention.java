@@ -5,7 +5,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.overview.Concern.Kind;
 import io.mq.core.overview.Concern.Severity;
 import io.mq.core.overview.Concern.Subject;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,7 +119,7 @@ public final class Attention {
                     () -> lagText(group),
                     subject));
         }
-        for (QueueFigures queue : group.queues()) {
+        for (QueueStatistics queue : group.queues()) {
             judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.DEAD), "dead letter");
             judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.PARKED), "parked message");
         }
@@ -137,7 +137,7 @@ public final class Attention {
     }
 
     private static String lagText(GroupSample group) {
-        String outlook = switch (group.trend()) {
+        String trendText = switch (group.trend()) {
             case RISING -> ", and the lag is growing";
             case FALLING -> ", and catching up";
             case STEADY -> "";
@@ -147,7 +147,7 @@ public final class Attention {
                         group.name(),
                         roughly(Duration.ofMillis(group.lag().ageMillis())),
                         counted(group.lag().messages(), "message"),
-                        group.state() == GroupSample.State.WAITING ? ", and has no active consumers" : outlook);
+                        group.state() == GroupSample.State.WAITING ? ", and has no active consumers" : trendText);
     }
 
     private static String roughly(Duration age) {

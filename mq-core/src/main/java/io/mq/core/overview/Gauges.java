@@ -3,7 +3,7 @@ package io.mq.core.overview;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +32,7 @@ public interface Gauges {
             GroupRecord.Kind kind,
             NodeReport.Presence presence,
             List<PartitionReading> partitions,
-            List<QueueFigures> queues) {}
+            List<QueueStatistics> queues) {}
 
     /** @param consumed the group's position, computed as the partition's end offset minus the lag */
     record PartitionReading(String topic, int partition, long consumed, Lag lag) {}

@@ -2,7 +2,7 @@ package io.mq.core.overview;
 
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +15,7 @@ public record GroupSample(
         GroupRecord.Kind kind,
         NodeReport.Presence presence,
         List<Partition> partitions,
-        List<QueueFigures> queues) {
+        List<QueueStatistics> queues) {
 
     public enum State {
         /** The group has at least one reported problem. */
@@ -114,7 +114,7 @@ public record GroupSample(
     /** Returns the number of messages in the given delivery state. Always 0 for a log group. */
     public long count(DeliveryState state) {
         long count = 0;
-        for (QueueFigures queue : queues) {
+        for (QueueStatistics queue : queues) {
             count += queue.count(state);
         }
         return count;

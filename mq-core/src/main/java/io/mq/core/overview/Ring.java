@@ -26,11 +26,11 @@ final class Ring<K> {
     }
 
     /** Appends one value for each of the given keys, and drops the history of all other keys. */
-    void add(Set<K> keys, ToDoubleFunction<K> figure) {
+    void add(Set<K> keys, ToDoubleFunction<K> metric) {
         int slot = (int) (steps++ % length);
         series.keySet().retainAll(keys);
         for (K key : keys) {
-            float value = (float) figure.applyAsDouble(key);
+            float value = (float) metric.applyAsDouble(key);
             if (value != 0 || series.containsKey(key)) {
                 series.computeIfAbsent(key, first -> new float[length])[slot] = value;
             }

@@ -27,7 +27,7 @@ public final class Timeline {
     private final Ring<String> lagSeconds = new Ring<>(STEPS);
     private final Ring<String> consumed = new Ring<>(STEPS);
 
-    public enum Figure {
+    public enum TimelineMetric {
         PUBLISHED_PER_SECOND,
         DELIVERED_PER_SECOND,
         LAG,
@@ -40,7 +40,7 @@ public final class Timeline {
      *
      * @param since when the node started recording
      */
-    public record Series(Instant since, List<Instant> times, Map<Figure, List<Double>> values) {}
+    public record Series(Instant since, List<Instant> times, Map<TimelineMetric, List<Double>> values) {}
 
     Timeline(Instant since) {
         this.since = since;
@@ -72,9 +72,9 @@ public final class Timeline {
                 since,
                 List.copyOf(times),
                 Map.of(
-                        Figure.PUBLISHED_PER_SECOND,
+                        TimelineMetric.PUBLISHED_PER_SECOND,
                         published.sum(ids),
-                        Figure.DELIVERED_PER_SECOND,
+                        TimelineMetric.DELIVERED_PER_SECOND,
                         delivered.sum(ids)));
     }
 
@@ -84,11 +84,11 @@ public final class Timeline {
                 since,
                 List.copyOf(times),
                 Map.of(
-                        Figure.LAG,
+                        TimelineMetric.LAG,
                         lag.sum(group),
-                        Figure.LAG_SECONDS,
+                        TimelineMetric.LAG_SECONDS,
                         lagSeconds.sum(group),
-                        Figure.CONSUMED_PER_SECOND,
+                        TimelineMetric.CONSUMED_PER_SECOND,
                         consumed.sum(group)));
     }
 }

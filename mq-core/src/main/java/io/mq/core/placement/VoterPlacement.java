@@ -61,7 +61,7 @@ public final class VoterPlacement {
             int factor, Set<String> present, Set<String> able, Set<String> gone, Collection<ShardVoters> shards) {
         VoterPlacement placement = new VoterPlacement(factor, present, able, gone, shards);
         List<VoterChange> changes = new ArrayList<>();
-        placement.shards.values().forEach(shard -> placement.mend(shard).ifPresent(changes::add));
+        placement.shards.values().forEach(shard -> placement.repair(shard).ifPresent(changes::add));
         if (changes.isEmpty()) {
             placement.evenOut().ifPresent(changes::add);
         }
@@ -71,7 +71,7 @@ public final class VoterPlacement {
     /**
      * Returns the change that corrects the shard's number of voters or replaces a long-absent voter, if one is needed.
      */
-    private Optional<VoterChange> mend(ShardVoters shard) {
+    private Optional<VoterChange> repair(ShardVoters shard) {
         Optional<String> next = leastLoaded(shard.observers(), able);
         if (shard.voters().size() < factor) {
             return next.map(node -> change(shard, next, Optional.empty()));

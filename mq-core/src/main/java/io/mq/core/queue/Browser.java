@@ -89,8 +89,8 @@ final class Browser {
     /** Reads a message for a listing. Returns empty if retention has just deleted the record. */
     Optional<ListedMessage> show(Backlog backlog, Item item) {
         PartitionId partition = backlog.id().partition();
-        Optional<Record> original = item.notes().isEdited()
-                ? content(item.notes().original().orElseGet(() -> new Place(partition, item.offset())))
+        Optional<Record> original = item.attributes().isEdited()
+                ? content(item.attributes().original().orElseGet(() -> new Place(partition, item.offset())))
                 : Optional.empty();
         return content(item.content())
                 .map(record -> new ListedMessage(

@@ -9,10 +9,10 @@ import io.mq.core.backlog.Status;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -41,21 +41,21 @@ final class Copier {
     }
 
     /** Copies one batch of dead messages to the dead-letter topic. The result is true if it made progress. */
-    CompletableFuture<Boolean> bury(Topic topic, Backlog backlog) {
-        if (backlog.count(Status.UNBURIED) == 0) {
+    CompletableFuture<Boolean> writeDeadLetters(Topic topic, Backlog backlog) {
+        if (backlog.count(Status.DEAD_LETTER_PENDING) == 0) {
             return CompletableFuture.completedFuture(false);
         }
         QueueId queue = backlog.id();
         return context.host()
                 .deadLetters(topic)
-                .thenCompose(letters -> context.readAndSubmit(() -> copy(
+                .thenCompose(deadLetters -> context.readAndSubmit(() -> copy(
                         topic,
                         queue,
-                        Purpose.BURY,
-                        backlog.list(Status.UNBURIED, 0, QueueContext.MESSAGES_MAX),
+                        Purpose.DEAD_LETTER,
+                        backlog.list(Status.DEAD_LETTER_PENDING, 0, QueueContext.MESSAGES_MAX),
                         (item, record) -> DeadLetter.of(record, topic, queue, item),
-                        letters,
-                        letters.counterpart(topic, queue.partition().partition())
+                        deadLetters,
+                        deadLetters.counterpart(topic, queue.partition().partition())
                                 .orElseThrow())));
     }
 
@@ -71,7 +71,7 @@ final class Copier {
                 backlog.needing(log, start, QueueContext.MESSAGES_MAX),
                 (item, record) -> record,
                 topic,
-                backlog.id().partition().side(Lane.KEPT)));
+                backlog.id().partition().side(SideLogKind.KEPT)));
     }
 
     /**
@@ -85,7 +85,7 @@ final class Copier {
                 List.of(item),
                 (same, record) -> change.apply(record),
                 topic,
-                queue.partition().side(Lane.KEPT)));
+                queue.partition().side(SideLogKind.KEPT)));
     }
 
     private CompletableFuture<Boolean> copy(
@@ -113,7 +113,7 @@ final class Copier {
                 // Other damaged messages wait for an operator.
                 if (DamageReport.isParkedAsDamaged(item)
                         && item.attempts() == 0
-                        && item.notes().copy().isEmpty()) {
+                        && item.attributes().copy().isEmpty()) {
                     gone.add(item);
                 }
                 continue;
@@ -148,12 +148,12 @@ final class Copier {
         // Look the messages up again, because a record may be missing only because it has been copied elsewhere.
         Optional<Backlog> present =
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
-        List<Verdict> skips = items.stream()
+        List<MessageSettlement> skips = items.stream()
                 .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
                         .filter(now ->
                                 now.status() != Status.LEASED && now.content().equals(item.content()))
                         .isPresent())
-                .map(item -> new Verdict(item.offset(), 0, Verb.SKIP))
+                .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.SKIP))
                 .toList();
         if (skips.isEmpty()) {
             return CompletableFuture.completedFuture(false);

@@ -3,12 +3,12 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Timetable;
+import io.mq.core.state.DelayIndex;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,17 +31,17 @@ final class DamageReport {
 
     private DamageReport() {}
 
-    static Verdict park(long offset, long leaseId) {
-        return new Verdict(offset, leaseId, Verb.PARK, Optional.empty(), PARKED_REASON);
+    static MessageSettlement park(long offset, long leaseId) {
+        return new MessageSettlement(offset, leaseId, SettlementAction.PARK, Optional.empty(), PARKED_REASON);
     }
 
     static boolean isParkedAsDamaged(Item item) {
-        return item.status() == Status.PARKED && item.notes().reason().equals(PARKED_REASON);
+        return item.status() == Status.PARKED && item.attributes().reason().equals(PARKED_REASON);
     }
 
     static Optional<String> of(QueueContext context, Topic topic, Backlog backlog) {
         DamagedRecords damaged = context.records().damaged();
-        Stream<Item> setAside = Stream.of(Status.PARKED, Status.UNBURIED)
+        Stream<Item> setAside = Stream.of(Status.PARKED, Status.DEAD_LETTER_PENDING)
                 .flatMap(status -> backlog.list(status, 0, QueueContext.MESSAGES_MAX).stream());
         Stream<Item> inRanges = damaged.in(backlog.id().partition()).stream()
                 .flatMap(range -> EnumSet.allOf(Status.class).stream()
@@ -62,12 +62,12 @@ final class DamageReport {
                                         runs(offsets, Long::toString)));
     }
 
-    static Optional<String> of(QueueContext context, Topic topic, Timetable timetable) {
+    static Optional<String> of(QueueContext context, Topic topic, DelayIndex delayIndex) {
         NavigableSet<Long> offsets = new TreeSet<>();
-        long first = timetable.firstWaiting();
-        for (DamagedRecords.Range range : context.records().damaged().in(timetable.log())) {
+        long first = delayIndex.firstWaiting();
+        for (DamagedRecords.Range range : context.records().damaged().in(delayIndex.log())) {
             LongStream.range(Math.max(first, range.first().offset()), range.end())
-                    .filter(timetable::isWaiting)
+                    .filter(delayIndex::isWaiting)
                     .limit(Math.max(0, QueueContext.MESSAGES_MAX - offsets.size()))
                     .forEach(offsets::add);
         }
@@ -76,7 +76,7 @@ final class DamageReport {
                 : Optional.of(
                         "the scheduled message %s of topic '%s' is damaged on disk; other messages are still delivered. Cancel the message, or restore the file"
                                 .formatted(
-                                        runs(offsets, offset -> ScheduleId.of(new Place(timetable.log(), offset))),
+                                        runs(offsets, offset -> ScheduleId.of(new Place(delayIndex.log(), offset))),
                                         topic.name()));
     }
 

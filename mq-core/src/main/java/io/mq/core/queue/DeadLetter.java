@@ -29,8 +29,8 @@ final class DeadLetter {
                         header("offset", item.offset()),
                         header("timestamp", Instant.ofEpochMilli(item.appendedAt())),
                         header("attempts", item.attempts()),
-                        header("cause", item.notes().cause().orElseThrow()),
-                        new Header(REASON, item.notes().reason()),
+                        header("cause", item.attributes().cause().orElseThrow()),
+                        new Header(REASON, item.attributes().reason()),
                         header("at", Instant.ofEpochMilli(item.time()))));
     }
 
@@ -57,14 +57,14 @@ final class DeadLetter {
                 : header;
     }
 
-    static Record contentOf(Record letter) {
-        Record content = letter.without(
+    static Record contentOf(Record deadLetter) {
+        Record content = deadLetter.without(
                 header -> header.name().startsWith(PREFIX) && !header.name().startsWith(EARLIER));
         return renamed(content, EARLIER, PREFIX);
     }
 
-    static String reasonOf(Record letter) {
-        return letter.headers().stream()
+    static String reasonOf(Record deadLetter) {
+        return deadLetter.headers().stream()
                 .filter(header -> header.name().equals(REASON))
                 .map(Header::value)
                 .findAny()

@@ -23,13 +23,13 @@ final class DeadLetterDeletion {
     private final QueueContext context;
     private final Copier copier;
     private final Topic origin;
-    private final Topic letters;
+    private final Topic deadLetters;
 
-    private DeadLetterDeletion(QueueContext context, Topic origin, Topic letters) {
+    private DeadLetterDeletion(QueueContext context, Topic origin, Topic deadLetters) {
         this.context = context;
         this.copier = new Copier(context);
         this.origin = origin;
-        this.letters = letters;
+        this.deadLetters = deadLetters;
     }
 
     /**
@@ -49,7 +49,7 @@ final class DeadLetterDeletion {
         List<Backlog> backlogs = context.state().queueGroups().stream()
                 .flatMap(group -> context.state().backlogs(group, origin).stream())
                 .filter(backlog ->
-                        letters.counterpart(origin, partitionOf(backlog)).isPresent())
+                        deadLetters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
         backlogs.forEach(this::requireNoRedrive);
         // If the first copy fails, nothing has been deleted yet. The truncation then drops the dead messages, so that
@@ -58,13 +58,13 @@ final class DeadLetterDeletion {
     }
 
     private void requireNoRedrive(Backlog backlog) {
-        if (backlog.redriveProgress().remaining() > 0 && backlog.count(Status.BURIED) > 0) {
+        if (backlog.redriveProgress().remaining() > 0 && backlog.count(Status.DEAD_LETTERED) > 0) {
             // The error omits the group's name, because the caller may not have permission to see the group.
             throw BrokerException.of(
                     Reason.REDRIVE_UNFINISHED,
                     "a running or stopped redrive of a queue group still needs dead letters of topic '%s'; let it finish or cancel it, then delete the topic"
-                            .formatted(letters.name()),
-                    Map.of("topic", letters.name()));
+                            .formatted(deadLetters.name()),
+                    Map.of("topic", deadLetters.name()));
         }
     }
 
@@ -103,22 +103,22 @@ final class DeadLetterDeletion {
         return CompletableFuture.failedFuture(BrokerException.of(
                 Reason.CORRUPT_DATA,
                 "a redriven message still needs the damaged dead letter at offset %d of topic '%s'; restore its segment or skip the message, then delete the topic"
-                        .formatted(uncopied.content().offset(), letters.name()),
-                Map.of("topic", letters.name())));
+                        .formatted(uncopied.content().offset(), deadLetters.name()),
+                Map.of("topic", deadLetters.name())));
     }
 
     private CompletableFuture<?> truncate(List<Backlog> backlogs) {
         return QueueContext.all(backlogs.stream()
-                .filter(backlog -> backlog.count(Status.BURIED) > 0)
+                .filter(backlog -> backlog.count(Status.DEAD_LETTERED) > 0)
                 .map(this::logOf)
                 .distinct()
                 .map(log -> context.host()
-                        .submit(letters, log.partition(), new AdvanceLogStartCommand(log, Long.MAX_VALUE)))
+                        .submit(deadLetters, log.partition(), new AdvanceLogStartCommand(log, Long.MAX_VALUE)))
                 .toList());
     }
 
     private PartitionId logOf(Backlog backlog) {
-        return letters.counterpart(origin, partitionOf(backlog)).orElseThrow();
+        return deadLetters.counterpart(origin, partitionOf(backlog)).orElseThrow();
     }
 
     private static int partitionOf(Backlog backlog) {

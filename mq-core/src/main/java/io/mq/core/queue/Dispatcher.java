@@ -1,13 +1,13 @@
 package io.mq.core.queue;
 
-import io.mq.core.backlog.Backlog.Outlook;
+import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Want;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -15,7 +15,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Member.Appetite;
+import io.mq.core.queue.Member.MemberCredit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  * dispatcher only proposes lease commands, and the state machine decides who gets which message, so several nodes can
  * safely dispatch at once. Each partition has at most one command in flight, shared by the members that have credit.
  *
- * <p>Thread-safe: all work is serialized through {@link Turns}.
+ * <p>Thread-safe: all work is serialized through {@link SerialQueueExecutor}.
  */
 final class Dispatcher {
     /** How long a partition is skipped after a lease command has failed. */
@@ -54,7 +54,7 @@ final class Dispatcher {
     private final QueueContext context;
     private final String group;
     private final Consumer<Member> onLeft;
-    private final Turns turns;
+    private final SerialQueueExecutor turns;
 
     /** The members, ordered so that the one that has waited longest comes first. */
     private final Set<Member> members = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ final class Dispatcher {
      * @param unread the number of additional messages that the queue may read ahead from the log
      * @param fairShare the number of waiting messages per member, including those for later commands; at least 1
      */
-    private record Offer(QueueId queue, Source source, Outlook outlook, int unread, int fairShare) {
+    private record Offer(QueueId queue, Source source, BacklogSummary outlook, int unread, int fairShare) {
         int messages() {
             return Math.min(outlook.ready() + unread, outlook.allowance());
         }
@@ -93,7 +93,7 @@ final class Dispatcher {
         this.topic = topic;
         this.onLeft = onLeft;
         this.firstPartition = context.random().nextInt(topic.partitions());
-        this.turns = new Turns(context.delivery().executor(), this::step);
+        this.turns = new SerialQueueExecutor(context.delivery().executor(), this::step);
     }
 
     void add(Member member) {
@@ -160,13 +160,13 @@ final class Dispatcher {
     private boolean serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
         if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
-            List<Appetite> hungry = members.stream()
+            List<MemberCredit> hungry = members.stream()
                     .filter(member -> !member.isServed)
-                    .map(member -> member.appetite(topic))
-                    .filter(appetite -> appetite.messages() > 0)
+                    .map(member -> member.credit(topic))
+                    .filter(credit -> credit.messages() > 0)
                     .collect(Collectors.toCollection(ArrayList::new));
             for (Offer offer : offers) {
-                List<Appetite> chosen =
+                List<MemberCredit> chosen =
                         offer.source.isBusy || hungry.isEmpty() ? List.of() : choose(offer, hungry, settings);
                 if (!chosen.isEmpty()) {
                     lease(offer, chosen, settings.retries());
@@ -186,17 +186,17 @@ final class Dispatcher {
         for (int i = 0; i < topic.partitions(); i++) {
             int partition = (firstPartition + i) % topic.partitions();
             context.state().backlog(group, topic, partition).ifPresent(backlog -> {
-                Outlook outlook = backlog.outlook(now, retries);
+                BacklogSummary summary = backlog.summary(now, retries);
                 Source source = sources.computeIfAbsent(partition, first -> new Source());
                 Offer offer = new Offer(
                         backlog.id(),
                         source,
-                        outlook,
-                        context.intake().room(backlog.id(), outlook),
-                        fairShare(backlog.id(), outlook));
+                        summary,
+                        context.intake().capacity(backlog.id(), summary),
+                        fairShare(backlog.id(), summary));
                 boolean isResting =
                         source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
-                if (!isResting && context.memory().mayLease(outlook) && (offer.messages() > 0 || outlook.isDue())) {
+                if (!isResting && context.memory().mayLease(summary) && (offer.messages() > 0 || summary.isDue())) {
                     offers.add(offer);
                 }
             });
@@ -205,11 +205,11 @@ final class Dispatcher {
         return offers;
     }
 
-    private int fairShare(QueueId queue, Outlook outlook) {
-        if (outlook.blocked() > BLOCKED_FEW) {
+    private int fairShare(QueueId queue, BacklogSummary summary) {
+        if (summary.blocked() > BLOCKED_FEW) {
             return 1;
         }
-        long each = (outlook.ready() + context.intake().unread(queue, outlook.next())) / Math.max(1, members.size());
+        long each = (summary.ready() + context.intake().unread(queue, summary.next())) / Math.max(1, members.size());
         return (int) Math.max(1, Math.min(each, QueueContext.MESSAGES_MAX));
     }
 
@@ -218,13 +218,13 @@ final class Dispatcher {
      * dozens of messages, so if the backlog is large enough for all members, a few members get full batches and the
      * others are served by later commands.
      */
-    private List<Appetite> choose(Offer offer, List<Appetite> hungry, GroupSettings settings) {
-        List<Appetite> fitting = new ArrayList<>();
+    private List<MemberCredit> choose(Offer offer, List<MemberCredit> hungry, GroupSettings settings) {
+        List<MemberCredit> fitting = new ArrayList<>();
         int left = offer.messages();
-        for (Appetite appetite : hungry) {
-            if (appetite.held() < offer.outlook.heldMax()) {
-                fitting.add(appetite);
-                left -= Math.min(appetite.messages(), offer.fairShare);
+        for (MemberCredit credit : hungry) {
+            if (credit.held() < offer.outlook.heldMax()) {
+                fitting.add(credit);
+                left -= Math.min(credit.messages(), offer.fairShare);
                 if (left <= 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
                     break;
                 }
@@ -237,7 +237,7 @@ final class Dispatcher {
         // Every member holds too many messages to receive this possible poison message. Reserve the least loaded member
         // and let it drain. Stop waiting after one lease duration: messages held that long have evidently not crashed
         // the consumer.
-        Appetite nearest = Collections.min(hungry, Comparator.comparingInt(Appetite::held));
+        MemberCredit nearest = Collections.min(hungry, Comparator.comparingInt(MemberCredit::held));
         hungry.remove(nearest);
         long since = offer.source.crowdedSince.orElse(nanoTime());
         offer.source.crowdedSince = OptionalLong.of(since);
@@ -246,26 +246,26 @@ final class Dispatcher {
         return isOverdue && nearest.isNewBatch() ? List.of(nearest.holdingNothing()) : List.of();
     }
 
-    private void lease(Offer offer, List<Appetite> chosen, RetryPolicy retries) {
-        List<Want> wants = new ArrayList<>();
+    private void lease(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {
+        List<LeaseDemand> demands = new ArrayList<>();
         int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
-        for (Appetite appetite : chosen) {
-            Member member = appetite.member();
+        for (MemberCredit credit : chosen) {
+            Member member = credit.member();
             // The number of ready messages is known only when the command is applied, so the last member takes the
             // remainder.
-            boolean takesAll = wants.size() == chosen.size() - 1;
-            int share = takesAll ? appetite.messages() : Math.min(appetite.messages(), shareMax);
+            boolean takesAll = demands.size() == chosen.size() - 1;
+            int share = takesAll ? credit.messages() : Math.min(credit.messages(), shareMax);
             Lease lease = new Lease(
                     context.random().nextLong(),
                     member.id,
                     member.request.name(),
                     member.lease().toMillis());
-            wants.add(new Want(
+            demands.add(new LeaseDemand(
                     lease,
                     share,
-                    appetite.bytes(),
-                    appetite.held(),
-                    appetite.isNewBatch(),
+                    credit.bytes(),
+                    credit.held(),
+                    credit.isNewBatch(),
                     member.request.takesKeyRuns()));
             member.isServed = true;
             members.remove(member);
@@ -274,35 +274,35 @@ final class Dispatcher {
         offer.source.isBusy = true;
         offer.source.crowdedSince = OptionalLong.empty();
         firstPartition = offer.queue.partition().partition() + 1;
-        var unused = submit(offer, wants, retries)
+        var unused = submit(offer, demands, retries)
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             offer.source.isBusy = false;
-                            chosen.forEach(appetite -> appetite.member().isServed = false);
+                            chosen.forEach(credit -> credit.member().isServed = false);
                             if (failure == null) {
-                                for (int i = 0; i < wants.size(); i++) {
+                                for (int i = 0; i < demands.size(); i++) {
                                     hand(
                                             chosen.get(i).member(),
-                                            new Parcel.Share(
+                                            new LeasedBatch.Share(
                                                     offer.queue,
-                                                    wants.get(i).lease().id(),
+                                                    demands.get(i).lease().id(),
                                                     granted.get(i)));
                                 }
                             } else {
-                                failed(offer, chosen, wants, Failures.refusal(failure, "messages cannot be leased"));
+                                failed(offer, chosen, demands, Failures.refusal(failure, "messages cannot be leased"));
                             }
                         },
                         turns);
     }
 
-    private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<Want> wants, RetryPolicy retries) {
+    private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
-            int missing = wants.stream().mapToInt(Want::messagesMax).sum() - offer.outlook.ready();
+            int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.outlook.ready();
             int wanted = context.memory().mayReadAhead()
                     ? offer.unread
                     : Math.min(offer.unread, Math.max(missing, StateMemory.OPEN_ASSURED));
             Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
-                    topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, wants));
+                    topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
             return missing > 0 && wanted > 0
                     ? context.intake().admit(topic, offer.queue, offer.outlook, wanted, submit)
                     : submit.apply(Admission.NONE);
@@ -311,7 +311,7 @@ final class Dispatcher {
         }
     }
 
-    private void hand(Member member, Parcel.Share share) {
+    private void hand(Member member, LeasedBatch.Share share) {
         if (members.contains(member)) {
             member.leased(topic, withoutDamaged(share));
         } else {
@@ -323,7 +323,7 @@ final class Dispatcher {
      * Parks the messages that are known to be damaged and returns the rest. A receive call can then continue with later
      * messages instead of returning nothing.
      */
-    private Parcel.Share withoutDamaged(Parcel.Share share) {
+    private LeasedBatch.Share withoutDamaged(LeasedBatch.Share share) {
         if (context.records().damaged().isEmpty()) {
             return share;
         }
@@ -335,19 +335,19 @@ final class Dispatcher {
                 byDamage.get(true).stream()
                         .map(each -> DamageReport.park(each.offset(), share.leaseId()))
                         .toList());
-        return new Parcel.Share(share.queue(), share.leaseId(), byDamage.get(false));
+        return new LeasedBatch.Share(share.queue(), share.leaseId(), byDamage.get(false));
     }
 
-    private void failed(Offer offer, List<Appetite> chosen, List<Want> wants, BrokerException reason) {
+    private void failed(Offer offer, List<MemberCredit> chosen, List<LeaseDemand> demands, BrokerException reason) {
         offer.source.failedAt = OptionalLong.of(nanoTime());
         boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
-        chosen.forEach(appetite -> appetite.member()
+        chosen.forEach(credit -> credit.member()
                 .missed(isInDoubt ? BrokerException.notLeading("the leader has changed; retry") : reason));
         if (isInDoubt) {
-            Set<Lease> leases = wants.stream().map(Want::lease).collect(Collectors.toSet());
+            Set<Lease> leases = demands.stream().map(LeaseDemand::lease).collect(Collectors.toSet());
             var unused = context.host()
                     .caughtUp()
-                    .whenCompleteAsync((done, failure) -> releaseUnheard(offer.queue, leases), turns);
+                    .whenCompleteAsync((done, failure) -> releaseUndelivered(offer.queue, leases), turns);
         }
     }
 
@@ -355,17 +355,17 @@ final class Dispatcher {
      * Releases leases that may have been granted by a command with an unknown outcome. No consumer received these
      * messages, so otherwise they would wait for the lease to expire and lose an attempt.
      */
-    private void releaseUnheard(QueueId queue, Set<Lease> leases) {
+    private void releaseUndelivered(QueueId queue, Set<Lease> leases) {
         context.state()
                 .backlog(group, topic, queue.partition().partition())
                 .ifPresent(backlog -> context.settleUnanswered(
                         topic,
                         queue,
                         backlog.leasedUnder(leases::contains).stream()
-                                .map(item -> new Verdict(
+                                .map(item -> new MessageSettlement(
                                         item.offset(),
                                         item.lease().orElseThrow().id(),
-                                        Verb.RELEASE))
+                                        SettlementAction.RELEASE))
                                 .toList()));
     }
 }

@@ -43,7 +43,7 @@ public final class Dispatchers {
         if (closedFor != null) {
             throw closedFor;
         }
-        config.requireRoom(members);
+        config.requireCapacity(members);
         Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         member.request.group(),

@@ -7,13 +7,13 @@ import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UnscheduleCommand.NextDue;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Expiry;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
-import io.mq.core.state.Timetable;
-import io.mq.core.state.Timetable.PageView;
+import io.mq.core.state.DelayIndex;
+import io.mq.core.state.DelayIndex.PageView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,9 +94,9 @@ final class DueMessages {
     /** Appends one batch of due messages. The result is true if another call may find more work. */
     CompletableFuture<Boolean> publish() {
         List<CompletableFuture<Boolean>> commands = new ArrayList<>();
-        for (Timetable timetable : context.state().timetables(topic, partition.partition())) {
-            timetable.full(PAGES_MAX).forEach(page -> commands.add(store(page)));
-            timetable.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
+        for (DelayIndex delayIndex : context.state().delayIndexes(topic, partition.partition())) {
+            delayIndex.full(PAGES_MAX).forEach(page -> commands.add(store(page)));
+            delayIndex.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
         }
         gather();
         List<NextDue> pages = opened.stream()
@@ -148,12 +148,12 @@ final class DueMessages {
                     .map(place ->
                             context.records().find(place).orElseThrow().record().payload())
                     .orElse(cursor.page.dueTimes());
-            cursor.dueTimes = Timetable.unpackNumbers(new Unpacker(packed.duplicate()));
+            cursor.dueTimes = DelayIndex.unpackNumbers(new Unpacker(packed.duplicate()));
         } catch (BrokerException e) {
             // The due times are unreadable, so use an upper bound. They were written after the messages, so no message
             // is due later than that write plus the side log's maximum delay.
             long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
-                    + Lane.of(cursor.page.log()).delayMax().toMillis();
+                    + SideLogKind.of(cursor.page.log()).delayMax().toMillis();
             cursor.dueTimes = new long[cursor.page.waiting().length()];
             Arrays.fill(cursor.dueTimes, latest);
             cursor.hasDamage = true;

@@ -170,7 +170,7 @@ final class Explainer {
 
     Explanation explain(Backlog backlog, Item item) {
         Status status = item.status();
-        Optional<Place> letter = item.notes().deadLetter().filter(place -> status == Status.BURIED);
+        Optional<Place> deadLetter = item.attributes().deadLetter().filter(place -> status == Status.DEAD_LETTERED);
         String reason = context.records().reasonOf(item);
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
@@ -184,9 +184,9 @@ final class Explainer {
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),
                 time.filter(since -> status.isSetAside()),
                 item.behind(),
-                item.notes().cause(),
+                item.attributes().cause(),
                 reason,
-                letter.map(place -> new MessagePlace(place.log().partition(), place.offset())));
+                deadLetter.map(place -> new MessagePlace(place.log().partition(), place.offset())));
     }
 
     private String text(Backlog backlog, Item item, Instant time) {
@@ -218,19 +218,19 @@ final class Explainer {
             case PARKED ->
                 "The message has been parked since %s: %s. Later messages with its key are blocked until it is freed, redriven or skipped."
                         .formatted(time, failure(item));
-            case UNBURIED, BURIED ->
+            case DEAD_LETTER_PENDING, DEAD_LETTERED ->
                 "The message has been dead since %s: %s. It %s '%s%s', and a redrive delivers it to the group again."
                         .formatted(
                                 time,
                                 failure(item),
-                                item.status() == Status.BURIED ? "is in" : "has yet to be written to",
+                                item.status() == Status.DEAD_LETTERED ? "is in" : "has yet to be written to",
                                 topic.name(),
                                 Names.DEAD_LETTER_SUFFIX);
         };
     }
 
     private static String failure(Item item) {
-        return item.notes()
+        return item.attributes()
                 .cause()
                 .map(cause -> switch (cause) {
                     case REJECTED -> "its consumer rejected it";
@@ -251,7 +251,7 @@ final class Explainer {
                     if (streams.isEmpty()) {
                         return "No worker is connected; a receive call will return it after the earlier messages.";
                     }
-                    return streams.stream().anyMatch(Membership::hasRoom)
+                    return streams.stream().anyMatch(Membership::hasCredit)
                             ? "It will be delivered after the earlier messages."
                             : "The connected workers have no credit left, or have reached their prefetch limit.";
                 });

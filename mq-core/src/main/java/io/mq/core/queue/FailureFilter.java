@@ -15,7 +15,7 @@ public record FailureFilter(Optional<Cause> cause, Optional<String> reason) {
 
     /** @param given supplies the message's reason; called only if needed, because it may read the disk */
     boolean admits(Item item, Supplier<String> given) {
-        return (cause.isEmpty() || cause.equals(item.notes().cause()))
+        return (cause.isEmpty() || cause.equals(item.attributes().cause()))
                 && (reason.isEmpty() || reason.get().equals(given.get()));
     }
 }

@@ -18,13 +18,13 @@ public final class FailureTally {
 
     private static final int SHOWN_MAX = 100;
 
-    private final Map<Why, Row> rows = new LinkedHashMap<>();
+    private final Map<FailureKey, Row> rows = new LinkedHashMap<>();
     private long total;
 
     /** @param cause empty for messages that a consumer parked explicitly */
-    public record Why(Optional<Cause> cause, String reason) {}
+    public record FailureKey(Optional<Cause> cause, String reason) {}
 
-    public record Row(Why why, long count, long firstMillis, long lastMillis) {
+    public record Row(FailureKey why, long count, long firstMillis, long lastMillis) {
         private Row plus(Row other) {
             return new Row(
                     why,
@@ -38,7 +38,7 @@ public final class FailureTally {
 
     void add(Item item, String reason) {
         total++;
-        Why why = new Why(item.notes().cause(), reason);
+        FailureKey why = new FailureKey(item.attributes().cause(), reason);
         if (rows.size() < COUNTED_MAX || rows.containsKey(why)) {
             rows.merge(why, new Row(why, 1, item.time(), item.time()), Row::plus);
         }

@@ -1,6 +1,6 @@
 package io.mq.core.queue;
 
-import io.mq.core.backlog.Backlog.Outlook;
+import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
@@ -49,9 +49,9 @@ final class Intake {
     }
 
     /** Returns the number of messages that may be added to the backlog now. */
-    int room(QueueId queue, Outlook outlook) {
-        long room = Math.min(unread(queue, outlook.next()), QueueContext.MESSAGES_MAX);
-        return outlook.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(room, memory.room(outlook));
+    int capacity(QueueId queue, BacklogSummary summary) {
+        long capacity = Math.min(unread(queue, summary.next()), QueueContext.MESSAGES_MAX);
+        return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
     }
 
     /**
@@ -59,11 +59,11 @@ final class Intake {
      * the command completes.
      */
     <R> CompletableFuture<R> admit(
-            Topic topic, QueueId queue, Outlook outlook, int wanted, Function<Admission, CompletableFuture<R>> submit) {
+            Topic topic, QueueId queue, BacklogSummary summary, int wanted, Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
         try {
-            int count = claim.addMessages(outlook, wanted);
-            Admission admission = read(topic, queue, outlook.next(), count);
+            int count = claim.addMessages(summary, wanted);
+            Admission admission = read(topic, queue, summary.next(), count);
             claim.removeMessages(count - admission.arrivals().size());
             return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
         } catch (RuntimeException e) {

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  */
 public final class KeptMessages {
     /** The statuses to include. Dead-lettered messages are excluded, because they are in the dead-letter topic. */
-    private static final Set<Status> KEPT = EnumSet.complementOf(EnumSet.of(Status.BURIED));
+    private static final Set<Status> KEPT = EnumSet.complementOf(EnumSet.of(Status.DEAD_LETTERED));
 
     private final QueueContext context;
     private final Topic topic;
@@ -134,6 +134,6 @@ public final class KeptMessages {
     }
 
     private Optional<Record> unedited(Item item) {
-        return context.records().content(topic, item.notes().original().orElse(item.content()));
+        return context.records().content(topic, item.attributes().original().orElse(item.content()));
     }
 }

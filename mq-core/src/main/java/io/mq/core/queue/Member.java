@@ -1,6 +1,6 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
 import java.time.Duration;
@@ -28,18 +28,18 @@ abstract class Member {
     }
 
     /**
-     * The credit of a member: the number of messages and bytes that it can accept now. See {@link Want} for
+     * The credit of a member: the number of messages and bytes that it can accept now. See {@link LeaseDemand} for
      * {@code held} and {@code isNewBatch}.
      */
-    record Appetite(Member member, int messages, int bytes, int held, boolean isNewBatch) {
-        Appetite holdingNothing() {
-            return new Appetite(member, messages, bytes, 0, isNewBatch);
+    record MemberCredit(Member member, int messages, int bytes, int held, boolean isNewBatch) {
+        MemberCredit holdingNothing() {
+            return new MemberCredit(member, messages, bytes, 0, isNewBatch);
         }
     }
 
-    abstract Appetite appetite(Topic topic);
+    abstract MemberCredit credit(Topic topic);
 
-    abstract void leased(Topic topic, Parcel.Share share);
+    abstract void leased(Topic topic, LeasedBatch.Share share);
 
     /** Called when a lease command for this member has failed. The dispatcher may try again. */
     abstract void missed(BrokerException reason);
@@ -59,7 +59,7 @@ abstract class Member {
                 .orElseGet(() -> context.state().settings(request.group()).lease());
     }
 
-    final Parcel parcel(Topic topic, List<Parcel.Share> shares) {
-        return new Parcel(context, topic, lease(), shares, request.permissionCheck());
+    final LeasedBatch leasedBatch(Topic topic, List<LeasedBatch.Share> shares) {
+        return new LeasedBatch(context, topic, lease(), shares, request.permissionCheck());
     }
 }

@@ -3,14 +3,14 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Member.Appetite;
+import io.mq.core.queue.Member.MemberCredit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,12 +46,12 @@ public final class Membership extends Member {
     private final List<Suspect> suspects = new ArrayList<>();
 
     private volatile Dispatcher dispatcher;
-    private volatile boolean hasRoom = true;
+    private volatile boolean hasCredit = true;
 
     private record Suspect(int partition, long offset, long leaseId, int heldMax) {}
 
     /** How a stream ended, which determines what happens to its leased messages. */
-    public enum Parting {
+    public enum LeaveReason {
         /** The consumer closed the stream normally. Its messages are released. */
         FINISHED,
         /** The consumer disconnected. Its leases are shortened to a brief grace period. */
@@ -77,29 +77,29 @@ public final class Membership extends Member {
         dispatcher.wake();
     }
 
-    public void leave(Parting parting) {
+    public void leave(LeaveReason leaveReason) {
         dispatcher.remove(this, topic -> {
             // Do not shorten the leases if the worker has reconnected. A dead connection may be detected long after
             // that.
-            if (parting == Parting.FINISHED || (parting == Parting.GONE && !dispatcher.hasStreamOf(request.name()))) {
+            if (leaveReason == LeaveReason.FINISHED || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(
-                        partition -> backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, parting)));
+                        partition -> backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, leaveReason)));
             }
         });
     }
 
-    private void letGo(Topic topic, Backlog backlog, Parting parting) {
-        boolean isGone = parting == Parting.GONE;
+    private void letGo(Topic topic, Backlog backlog, LeaveReason leaveReason) {
+        boolean isGone = leaveReason == LeaveReason.GONE;
         long graceEnd = context.now() + GRACE.toMillis();
         context.settleUnanswered(
                 topic,
                 backlog.id(),
                 backlog.leasedUnder(lease -> lease.memberId() == id).stream()
                         .filter(item -> !isGone || item.time() > graceEnd)
-                        .map(item -> new Verdict(
+                        .map(item -> new MessageSettlement(
                                 item.offset(),
                                 item.lease().orElseThrow().id(),
-                                isGone ? Verb.RENEW : Verb.RELEASE,
+                                isGone ? SettlementAction.RENEW : SettlementAction.RELEASE,
                                 Optional.of(GRACE),
                                 ""))
                         .toList());
@@ -114,7 +114,7 @@ public final class Membership extends Member {
      * have settled them through any node.
      */
     @Override
-    Appetite appetite(Topic topic) {
+    MemberCredit credit(Topic topic) {
         int held = 0;
         for (Iterator<Integer> each = partitions.iterator(); each.hasNext(); ) {
             int there = backlog(topic, each.next())
@@ -131,9 +131,9 @@ public final class Membership extends Member {
         for (Suspect suspect : suspects) {
             heldMax = Math.min(heldMax, suspect.heldMax);
         }
-        int room = Math.min(Math.min(worker.room(), heldMax - held), QueueContext.MESSAGES_MAX);
-        hasRoom = room > 0;
-        return new Appetite(this, room, BYTES_MAX, held, true);
+        int capacity = Math.min(Math.min(worker.availableCredit(), heldMax - held), QueueContext.MESSAGES_MAX);
+        hasCredit = capacity > 0;
+        return new MemberCredit(this, capacity, BYTES_MAX, held, true);
     }
 
     private boolean holds(Topic topic, Suspect suspect) {
@@ -146,7 +146,7 @@ public final class Membership extends Member {
     }
 
     @Override
-    void leased(Topic topic, Parcel.Share share) {
+    void leased(Topic topic, LeasedBatch.Share share) {
         if (share.granted().isEmpty()) {
             return;
         }
@@ -155,7 +155,7 @@ public final class Membership extends Member {
         share.granted().stream()
                 .filter(each -> each.heldMax() < Integer.MAX_VALUE)
                 .forEach(each -> suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax())));
-        worker.take(parcel(topic, List.of(share)));
+        worker.take(leasedBatch(topic, List.of(share)));
     }
 
     /** Ends the stream only on a permanent failure. A stream survives an election or a full disk. */
@@ -178,8 +178,8 @@ public final class Membership extends Member {
     }
 
     /** Returns whether the member had credit when messages were last available. Thread-safe. */
-    boolean hasRoom() {
-        return hasRoom;
+    boolean hasCredit() {
+        return hasCredit;
     }
 
     MemberDescription describe() {

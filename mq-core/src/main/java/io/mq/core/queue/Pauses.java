@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.Outlook;
+import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -34,40 +34,40 @@ final class Pauses {
 
     static Optional<String> of(QueueContext context, Topic topic, Backlog backlog) {
         QueueId queue = backlog.id();
-        Outlook outlook = backlog.outlook(
+        BacklogSummary summary = backlog.summary(
                 context.now(), context.state().settings(queue.group()).retries());
-        if (outlook.isBraked()) {
-            return Optional.of(brake(topic, queue));
+        if (summary.isCircuitOpen()) {
+            return Optional.of(circuitOpen(topic, queue));
         }
-        return why(context, backlog, outlook).map(why -> paused(topic, queue, why));
+        return why(context, backlog, summary).map(why -> paused(topic, queue, why));
     }
 
-    private static Optional<String> why(QueueContext context, Backlog backlog, Outlook outlook) {
-        long unread = context.intake().unread(backlog.id(), outlook.next());
-        if (outlook.ready() + unread > 0 && !context.memory().mayLease(outlook)) {
+    private static Optional<String> why(QueueContext context, Backlog backlog, BacklogSummary summary) {
+        long unread = context.intake().unread(backlog.id(), summary.next());
+        if (summary.ready() + unread > 0 && !context.memory().mayLease(summary)) {
             return Optional.of(
-                    MEMORY + "; the partition resumes when its %d leased messages are settled".formatted(outlook.leased()));
+                    MEMORY + "; the partition resumes when its %d leased messages are settled".formatted(summary.leased()));
         }
-        if (outlook.ready() > 0 || unread == 0) {
+        if (summary.ready() > 0 || unread == 0) {
             return Optional.empty();
         }
-        if (outlook.blocked() >= Intake.BLOCKED_MAX) {
-            return Optional.of(blocked(backlog, outlook, unread));
+        if (summary.blocked() >= Intake.BLOCKED_MAX) {
+            return Optional.of(blocked(backlog, summary, unread));
         }
-        return context.memory().isShort() && context.intake().room(backlog.id(), outlook) == 0
+        return context.memory().isShort() && context.intake().capacity(backlog.id(), summary) == 0
                 ? Optional.of(MEMORY + "; settle, redrive or skip some messages, or raise the limit")
                 : Optional.empty();
     }
 
-    private static String blocked(Backlog backlog, Outlook outlook, long unread) {
+    private static String blocked(Backlog backlog, BacklogSummary summary, long unread) {
         String advice = backlog.count(Status.PARKED) + backlog.count(Status.DELAYED) == 0
                 ? "settle the leased messages that block them, or spread the messages over more keys"
                 : "free, redrive or skip the parked and delayed messages";
         return "%d messages are blocked by earlier messages with the same key, and reading stops at %d, so the next %d wait regardless of their keys; %s"
-                .formatted(outlook.blocked(), Intake.BLOCKED_MAX, unread, advice);
+                .formatted(summary.blocked(), Intake.BLOCKED_MAX, unread, advice);
     }
 
-    static String brake(Topic topic, QueueId queue) {
+    static String circuitOpen(Topic topic, QueueId queue) {
         return paused(
                 topic,
                 queue,

@@ -2,7 +2,7 @@ package io.mq.core.queue;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Member.Appetite;
+import io.mq.core.queue.Member.MemberCredit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +19,9 @@ final class Poll extends Member {
     /** How long a call may exceed its requested wait time while a partition is busy with another lease command. */
     static final Duration TURN_MAX = Duration.ofSeconds(2);
 
-    private final CompletableFuture<Parcel> answer;
+    private final CompletableFuture<LeasedBatch> answer;
     private final long endNanos;
-    private final List<Parcel.Share> shares = new ArrayList<>();
+    private final List<LeasedBatch.Share> shares = new ArrayList<>();
     private int messagesMax;
     private int messages;
     private int bytes;
@@ -30,7 +30,7 @@ final class Poll extends Member {
     private BrokerException failure;
 
     /** @param answer the call's result, which the caller cancels if the client disconnects */
-    Poll(QueueContext context, WorkRequest request, int messagesMax, Duration wait, CompletableFuture<Parcel> answer) {
+    Poll(QueueContext context, WorkRequest request, int messagesMax, Duration wait, CompletableFuture<LeasedBatch> answer) {
         super(context, request);
         this.messagesMax = messagesMax;
         this.answer = answer;
@@ -42,17 +42,17 @@ final class Poll extends Member {
     }
 
     @Override
-    Appetite appetite(Topic topic) {
+    MemberCredit credit(Topic topic) {
         boolean isOver = answer.isDone()
                 || shares.size() == LEASES_MAX
                 || bytes >= QueueContext.BYTES_MAX
                 || overdueNanos() >= TURN_MAX.toNanos();
-        return new Appetite(
+        return new MemberCredit(
                 this, isOver ? 0 : messagesMax - messages, QueueContext.BYTES_MAX - bytes, messages, shares.isEmpty());
     }
 
     @Override
-    void leased(Topic topic, Parcel.Share share) {
+    void leased(Topic topic, LeasedBatch.Share share) {
         failure = null;
         if (share.granted().isEmpty()) {
             messagesMax = shares.isEmpty() ? messagesMax : 0;
@@ -80,11 +80,11 @@ final class Poll extends Member {
 
     @Override
     void end(Topic topic, BrokerException reason) {
-        Parcel parcel = parcel(topic, shares);
+        LeasedBatch leasedBatch = leasedBatch(topic, shares);
         if (reason != null && shares.isEmpty()) {
             answer.completeExceptionally(reason);
-        } else if (!answer.complete(parcel)) {
-            parcel.release();
+        } else if (!answer.complete(leasedBatch)) {
+            leasedBatch.release();
         }
     }
 }

@@ -3,7 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.command.Command;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.Attempts;
@@ -90,17 +90,17 @@ record QueueContext(
                         delivery::execute);
     }
 
-    CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<Verdict> verdicts) {
+    CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
         return submit(
                 topic,
                 queue,
-                new SettleCommand(queue, now(), state.settings(queue.group()).retries(), verdicts));
+                new SettleCommand(queue, now(), state.settings(queue.group()).retries(), settlements));
     }
 
     /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
-    void settleUnanswered(Topic topic, QueueId queue, List<Verdict> verdicts) {
-        for (int from = 0; from < verdicts.size(); from += MESSAGES_MAX) {
-            var unused = settle(topic, queue, verdicts.subList(from, Math.min(verdicts.size(), from + MESSAGES_MAX)));
+    void settleUnanswered(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        for (int from = 0; from < settlements.size(); from += MESSAGES_MAX) {
+            var unused = settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX)));
         }
     }
 

@@ -7,8 +7,8 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -79,12 +79,12 @@ public final class QueueOperations {
 
     /** Makes parked and delayed messages ready, and returns the number of messages affected. */
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
-        return settle(topic, group, messages, Verb.FREE);
+        return settle(topic, group, messages, SettlementAction.FREE);
     }
 
     /** Drops the given messages unless they are leased, and returns the number of messages dropped. */
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
-        return settle(topic, group, messages, Verb.SKIP);
+        return settle(topic, group, messages, SettlementAction.SKIP);
     }
 
     /**
@@ -92,10 +92,10 @@ public final class QueueOperations {
      * returns their number.
      */
     CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
-        return settle(topic, group, messages, state == DeliveryState.PARKED ? Verb.DISCARD_PARKED : Verb.DISCARD_DEAD);
+        return settle(topic, group, messages, state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
     }
 
-    private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, Verb verb) {
+    private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, SettlementAction action) {
         Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()
@@ -103,7 +103,7 @@ public final class QueueOperations {
                                 topic,
                                 new QueueId(group, each.getKey()),
                                 each.getValue().stream()
-                                        .map(offset -> new Verdict(offset, 0, verb))
+                                        .map(offset -> new MessageSettlement(offset, 0, action))
                                         .toList()))
                         .toList()))
                 .thenApply(states -> (int) states.stream()
@@ -158,7 +158,7 @@ public final class QueueOperations {
         Item item = backlog.find(message.offset())
                 .filter(found -> found.status().isEditable())
                 .orElseThrow(notFound);
-        context.memory().requireRoomToEdit();
+        context.memory().requireMemoryToEdit();
         return new Copier(context)
                 .edit(topic, backlog.id(), item, change)
                 .thenCompose(isEdited -> context.query(() -> backlog.find(message.offset())
@@ -177,7 +177,7 @@ public final class QueueOperations {
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> steer(topic, group, request, continues)
                         .thenApply(steered ->
-                                QueueFigures.of(context, group, topic).redrive()));
+                                QueueStatistics.of(context, group, topic).redrive()));
     }
 
     private CompletableFuture<List<Integer>> steer(
@@ -187,7 +187,7 @@ public final class QueueOperations {
         }
         boolean adds = request.action() == RedriveRequest.Action.START
                 && (continues
-                        || QueueFigures.of(context, group, topic).redrive().remaining() > 0);
+                        || QueueStatistics.of(context, group, topic).redrive().remaining() > 0);
         Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
         Optional<Map<PartitionId, List<Long>>> selection =
                 Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
@@ -35,7 +35,7 @@ public final class Queues {
     private final Dispatchers dispatchers;
     private final Settler settler;
     private final QueueOperations operations;
-    private final QueueKeeper keeper;
+    private final QueueMaintenance maintenance;
 
     /** @param background the memory budget for messages that are loaded to be copied, or to be appended when due */
     public Queues(
@@ -52,7 +52,7 @@ public final class Queues {
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context);
         this.operations = new QueueOperations(context, dispatchers);
-        this.keeper = new QueueKeeper(context);
+        this.maintenance = new QueueMaintenance(context);
     }
 
     public Dispatchers dispatchers() {
@@ -67,8 +67,8 @@ public final class Queues {
         return context.state();
     }
 
-    public QueueKeeper keeper() {
-        return keeper;
+    public QueueMaintenance maintenance() {
+        return maintenance;
     }
 
     /**
@@ -78,10 +78,10 @@ public final class Queues {
      * @param messagesMax the maximum number of messages; 0 means 1
      * @param wait how long to wait for the first message
      */
-    public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
+    public CompletableFuture<LeasedBatch> receive(WorkRequest request, int messagesMax, Duration wait) {
         int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
         Duration patience = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
-        CompletableFuture<Parcel> answer = new CompletableFuture<>();
+        CompletableFuture<LeasedBatch> answer = new CompletableFuture<>();
         var unused = begin(request)
                 .thenCompose(topic -> context.host()
                         .nearlyCaughtUp(topic)
@@ -135,7 +135,7 @@ public final class Queues {
      */
     public CompletableFuture<Void> commit(Topic topic, QueueId queue, long nextOffset) {
         long offset = nextOffset - 1;
-        return context.settle(topic, queue, List.of(new Verdict(offset, 0, Verb.COMMIT)))
+        return context.settle(topic, queue, List.of(new MessageSettlement(offset, 0, SettlementAction.COMMIT)))
                 .thenRun(() -> {
                     if (context.state()
                             .backlog(queue.group(), topic, queue.partition().partition())
@@ -152,10 +152,10 @@ public final class Queues {
     }
 
     /** Returns the statistics for each topic of a queue group, or an empty list for a log group. */
-    public List<QueueFigures> figures(String group) {
+    public List<QueueStatistics> statistics(String group) {
         return context.state().settings(group).isQueue()
                 ? context.state().topicsOf(group).stream()
-                        .map(topic -> QueueFigures.of(context, group, topic))
+                        .map(topic -> QueueStatistics.of(context, group, topic))
                         .toList()
                 : List.of();
     }
@@ -179,12 +179,12 @@ public final class Queues {
         return context.records().damaged().isEmpty()
                 ? Stream.empty()
                 : context.state()
-                        .timetables()
-                        .flatMap(timetable -> context
+                        .delayIndexes()
+                        .flatMap(delayIndex -> context
                                 .state()
-                                .topic(timetable.log().topicId())
+                                .topic(delayIndex.log().topicId())
                                 .filter(which)
-                                .flatMap(topic -> DamageReport.of(context, topic, timetable))
+                                .flatMap(topic -> DamageReport.of(context, topic, delayIndex))
                                 .stream());
     }
 
@@ -193,9 +193,9 @@ public final class Queues {
         return Optional.of(context.state())
                 .filter(state -> state.settings(group).isQueue())
                 .flatMap(state -> state.backlog(group, topic, partition))
-                .map(backlog -> QueueFigures.countsOf(context, backlog))
+                .map(backlog -> QueueStatistics.countsOf(context, backlog))
                 .map(counts ->
-                        QueueFigures.UNSETTLED.stream().mapToLong(counts::get).sum());
+                        QueueStatistics.UNSETTLED.stream().mapToLong(counts::get).sum());
     }
 
     /** Returns the node-wide queue problems for the health check. */

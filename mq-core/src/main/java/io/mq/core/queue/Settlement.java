@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
@@ -49,7 +49,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
     /**
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the delay is out of range or not allowed for the action
      */
-    Verdict toVerdict(Token parsed) {
+    MessageSettlement toMessageSettlement(Token parsed) {
         Optional<Duration> checked = delay.filter(given -> action == Action.NACK || !given.isZero())
                 .map(given -> switch (action) {
                     case NACK -> Due.requireDelay("delay", given);
@@ -57,10 +57,10 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
                     case ACK, RELEASE, REJECT, PARK ->
                         throw Bounds.invalid("delay", "applies only to nack and renew; omit it");
                 });
-        return new Verdict(
+        return new MessageSettlement(
                 parsed.offset(),
                 parsed.leaseId(),
-                Verb.valueOf(action.name()),
+                SettlementAction.valueOf(action.name()),
                 checked,
                 Packer.asStored(reason, REASON_CHARS_MAX));
     }

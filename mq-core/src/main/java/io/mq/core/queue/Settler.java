@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -34,7 +34,7 @@ final class Settler {
 
     /** The settlements for one command, with their positions in the request. */
     private static final class Bundle {
-        final List<Verdict> verdicts = new ArrayList<>();
+        final List<MessageSettlement> verdicts = new ArrayList<>();
         final List<Integer> positions = new ArrayList<>();
         int reasonChars;
     }
@@ -46,11 +46,11 @@ final class Settler {
         for (int i = 0; i < results.length; i++) {
             try {
                 Token token = Token.parse(settlements.get(i).token(), topic);
-                Verdict verdict = settlements.get(i).toVerdict(token);
+                MessageSettlement settlement = settlements.get(i).toMessageSettlement(token);
                 Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
-                bundle.verdicts.add(verdict);
+                bundle.verdicts.add(settlement);
                 bundle.positions.add(i);
-                bundle.reasonChars += verdict.reason().length();
+                bundle.reasonChars += settlement.reason().length();
                 if (bundle.reasonChars > REASON_CHARS_MAX) {
                     submitted.add(submit(
                             topic, new QueueId(group, token.partition()), bundles.remove(token.partition()), results));
@@ -66,7 +66,7 @@ final class Settler {
 
     private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
         return settleWithinMemory(topic, queue, bundle.verdicts)
-                .thenCompose(states -> buried(topic, queue, states))
+                .thenCompose(states -> afterDeadLettering(topic, queue, states))
                 .handle((states, failure) -> {
                     for (int i = 0; i < bundle.positions.size(); i++) {
                         results[bundle.positions.get(i)] = failure == null
@@ -82,16 +82,16 @@ final class Settler {
      * rejected for lack of memory.
      */
     private CompletableFuture<List<Optional<DeliveryState>>> settleWithinMemory(
-            Topic topic, QueueId queue, List<Verdict> verdicts) {
-        if (verdicts.stream().allMatch(verdict -> verdict.reason().isEmpty())) {
-            return context.settle(topic, queue, verdicts);
+            Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        if (settlements.stream().allMatch(settlement -> settlement.reason().isEmpty())) {
+            return context.settle(topic, queue, settlements);
         }
         StateMemory.Claim claim = context.memory().claim();
         try {
-            List<Verdict> fitting = verdicts.stream()
+            List<MessageSettlement> fitting = settlements.stream()
                     .map(each -> keepsReason(topic, queue, each, claim)
                             ? each
-                            : new Verdict(each.offset(), each.leaseId(), each.verb(), each.delay(), ""))
+                            : new MessageSettlement(each.offset(), each.leaseId(), each.action(), each.delay(), ""))
                     .toList();
             return context.settle(topic, queue, fitting).whenComplete((states, failure) -> claim.close());
         } catch (RuntimeException e) {
@@ -100,18 +100,18 @@ final class Settler {
         }
     }
 
-    private boolean keepsReason(Topic topic, QueueId queue, Verdict verdict, StateMemory.Claim claim) {
-        Verb verb = verdict.verb();
-        return !verdict.reason().isEmpty()
-                && (verb == Verb.NACK || verb == Verb.REJECT || verb == Verb.PARK)
-                && claim.tryAddReason(verdict.reason(), verb == Verb.NACK && !isLastAttempt(topic, queue, verdict));
+    private boolean keepsReason(Topic topic, QueueId queue, MessageSettlement settlement, StateMemory.Claim claim) {
+        SettlementAction action = settlement.action();
+        return !settlement.reason().isEmpty()
+                && (action == SettlementAction.NACK || action == SettlementAction.REJECT || action == SettlementAction.PARK)
+                && claim.tryAddReason(settlement.reason(), action == SettlementAction.NACK && !isLastAttempt(topic, queue, settlement));
     }
 
-    private boolean isLastAttempt(Topic topic, QueueId queue, Verdict verdict) {
+    private boolean isLastAttempt(Topic topic, QueueId queue, MessageSettlement settlement) {
         int attemptsMax = context.state().settings(queue.group()).retries().maxAttempts();
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(verdict.offset()))
+                .flatMap(backlog -> backlog.find(settlement.offset()))
                 .filter(item -> item.attempts() + 1 >= attemptsMax)
                 .isPresent();
     }
@@ -120,13 +120,13 @@ final class Settler {
      * Writes dead letters before responding, so that a client that sees a message as dead can normally find its dead
      * letter. If this fails, the partition's leader writes them later.
      */
-    private CompletableFuture<List<Optional<DeliveryState>>> buried(
+    private CompletableFuture<List<Optional<DeliveryState>>> afterDeadLettering(
             Topic topic, QueueId queue, List<Optional<DeliveryState>> states) {
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
                 .filter(backlog -> states.contains(Optional.of(DeliveryState.DEAD)))
                 .map(backlog ->
-                        context.readAndSubmit(() -> copier.bury(topic, backlog)).handle((done, failure) -> states))
+                        context.readAndSubmit(() -> copier.writeDeadLetters(topic, backlog)).handle((done, failure) -> states))
                 .orElseGet(() -> CompletableFuture.completedFuture(states));
     }
 

@@ -1,6 +1,6 @@
 package io.mq.core.queue;
 
-import io.mq.core.backlog.Backlog.Outlook;
+import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -109,14 +109,14 @@ public final class StateMemory {
         return estimate.used() < percent(READ_AHEAD_PERCENT);
     }
 
-    boolean mayLease(Outlook outlook) {
-        return outlook.leased() == 0 || measured.peak() < percent(FULL_PERCENT);
+    boolean mayLease(BacklogSummary summary) {
+        return summary.leased() == 0 || measured.peak() < percent(FULL_PERCENT);
     }
 
     /** Returns the number of messages that the memory budget allows a queue to admit. */
-    long room(Outlook outlook) {
+    long capacity(BacklogSummary summary) {
         Footprint now = estimate;
-        long assured = Math.min(OPEN_ASSURED - outlook.open(), messagesIn(percent(ASSURED_PERCENT) - now.peak()));
+        long assured = Math.min(OPEN_ASSURED - summary.open(), messagesIn(percent(ASSURED_PERCENT) - now.peak()));
         return Math.max(0, Math.max(messagesIn(freeBytes(now)), assured));
     }
 
@@ -125,7 +125,7 @@ public final class StateMemory {
         return -Math.floorDiv(-bytes, Footprint.MESSAGE_BYTES_MAX);
     }
 
-    public void requireRoomToSchedule() {
+    public void requireMemoryToSchedule() {
         if (scheduledBytes >= percent(SCHEDULED_PERCENT)) {
             throw account.refusal(
                     Reason.LIMIT_REACHED,
@@ -134,7 +134,7 @@ public final class StateMemory {
         requireBelow(FULL_PERCENT);
     }
 
-    void requireRoomToEdit() {
+    void requireMemoryToEdit() {
         requireBelow(OPTIONAL_PERCENT);
     }
 
@@ -156,10 +156,10 @@ public final class StateMemory {
         private Footprint own = Footprint.NONE;
 
         /** Reserves memory for up to {@code wanted} messages, and returns the number reserved. */
-        int addMessages(Outlook outlook, int wanted) {
+        int addMessages(BacklogSummary summary, int wanted) {
             synchronized (StateMemory.this) {
-                int count = (int) Math.min(wanted, room(outlook));
-                int queueBytes = count > 0 && outlook.open() == 0 ? Footprint.QUEUE_BYTES_MAX : 0;
+                int count = (int) Math.min(wanted, capacity(summary));
+                int queueBytes = count > 0 && summary.open() == 0 ? Footprint.QUEUE_BYTES_MAX : 0;
                 add(Footprint.of((long) count * Footprint.MESSAGE_BYTES_MAX + queueBytes));
                 return count;
             }

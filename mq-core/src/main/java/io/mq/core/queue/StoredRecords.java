@@ -107,12 +107,12 @@ final class StoredRecords {
 
     /** Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it. */
     String reasonOf(Item item) {
-        return item.notes()
+        return item.attributes()
                 .deadLetter()
-                .filter(place -> item.status() == Status.BURIED)
+                .filter(place -> item.status() == Status.DEAD_LETTERED)
                 .flatMap(this::findUnlessDamaged)
                 .map(stored -> DeadLetter.reasonOf(stored.record()))
-                .orElse(item.notes().reason());
+                .orElse(item.attributes().reason());
     }
 
     /**
@@ -193,7 +193,7 @@ final class StoredRecords {
 
     private LogSlice read(SegmentLog log, Place place, int bytesMax) throws IOException, OffsetOutOfRangeException {
         LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), bytesMax);
-        return context.opener().open(place.log(), log, slice, ByteBuffer::allocate);
+        return context.opener().decrypt(place.log(), log, slice, ByteBuffer::allocate);
     }
 
     private static BrokerException notHere() {

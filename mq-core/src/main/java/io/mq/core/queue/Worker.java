@@ -14,10 +14,10 @@ public interface Worker {
      * Returns the number of messages that the worker can accept now. When this number grows, the worker must call
      * {@link Membership#resume}.
      */
-    int room();
+    int availableCredit();
 
     /** Passes a leased batch to the worker, which must either open or release it. */
-    void take(Parcel parcel);
+    void take(LeasedBatch leasedBatch);
 
     /** Ends the stream. The worker's unsettled messages stay leased. */
     void end(BrokerException reason);

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class Keyring {
 
-    private final List<GivenKey> given;
+    private final List<ConfiguredKey> given;
     private final List<MasterKey> masterKeys;
     private final RandomGenerator random;
 
@@ -35,9 +35,9 @@ public final class Keyring {
     private record Unwrapped(int topicId, BatchCipher cipher) {}
 
     /** @param random must be cryptographically secure */
-    public Keyring(List<GivenKey> given, RandomGenerator random) {
+    public Keyring(List<ConfiguredKey> given, RandomGenerator random) {
         this.given = List.copyOf(given);
-        this.masterKeys = given.stream().map(GivenKey::key).toList();
+        this.masterKeys = given.stream().map(ConfiguredKey::key).toList();
         this.random = random;
     }
 
@@ -54,13 +54,13 @@ public final class Keyring {
     public List<Long> succession() {
         return Stream.concat(
                         given.stream().filter(each -> !each.isSpare()).limit(1),
-                        given.stream().filter(GivenKey::isSpare))
+                        given.stream().filter(ConfiguredKey::isSpare))
                 .map(each -> each.key().id())
                 .toList();
     }
 
     /** Returns the master keys that may have been in use before the given key of the {@link #succession}. */
-    public List<GivenKey> before(long masterKeyId) {
+    public List<ConfiguredKey> before(long masterKeyId) {
         List<Long> fromThere =
                 succession().stream().dropWhile(id -> id != masterKeyId).toList();
         return given.stream()
@@ -116,7 +116,7 @@ public final class Keyring {
     }
 
     /** Returns the same topic key, rewrapped with another master key. */
-    public TopicKey wrapAnew(TopicKey key, long masterKeyId) {
+    public TopicKey rewrap(TopicKey key, long masterKeyId) {
         MasterKey masterKey = masterKey(masterKeyId);
         byte[] wrapped = masterKey.wrap(context(key.topicId(), key.id()), secret(key));
         return new TopicKey(key.topicId(), key.id(), masterKey.id(), wrapped);

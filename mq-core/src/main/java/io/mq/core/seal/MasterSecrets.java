@@ -112,10 +112,10 @@ public final class MasterSecrets {
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // parse() wraps a whole array for each secret.
-    List<GivenKey> keys(RandomGenerator random) {
+    List<ConfiguredKey> keys(RandomGenerator random) {
         return secrets.stream()
                 .map(secret ->
-                        new GivenKey(new SecretMasterKey(secret.bytes.array(), random), secret.line, secret.isSpare))
+                        new ConfiguredKey(new SecretMasterKey(secret.bytes.array(), random), secret.line, secret.isSpare))
                 .toList();
     }
 }

@@ -109,7 +109,7 @@ public final class XaesGcm implements BatchCipher {
     }
 
     @Override
-    public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+    public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
         System.arraycopy(nonce, 0, target, at, NONCE_BYTES);
@@ -121,7 +121,7 @@ public final class XaesGcm implements BatchCipher {
     }
 
     @Override
-    public void open(byte[] context, byte[] source, int from, int length, byte[] target, int at)
+    public void decrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at)
             throws GeneralSecurityException {
         if (length < OVERHEAD_BYTES) {
             throw new GeneralSecurityException("%d bytes are too short for a nonce and a tag".formatted(length));
@@ -132,13 +132,13 @@ public final class XaesGcm implements BatchCipher {
 
     byte[] seal(byte[] context, byte[] content) {
         byte[] sealed = new byte[content.length + OVERHEAD_BYTES];
-        seal(context, content, 0, content.length, sealed, 0);
+        encrypt(context, content, 0, content.length, sealed, 0);
         return sealed;
     }
 
     byte[] open(byte[] context, byte[] sealed) throws GeneralSecurityException {
         byte[] content = new byte[Math.max(0, sealed.length - OVERHEAD_BYTES)];
-        open(context, sealed, 0, sealed.length, content, 0);
+        decrypt(context, sealed, 0, sealed.length, content, 0);
         return content;
     }
 }

@@ -7,7 +7,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.Sieve;
+import io.mq.core.delivery.DeliveryFilter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -82,7 +82,7 @@ final class Scan {
      */
     Cursor advance(Cursor cursor) {
         long beginNanos = context.nanoClock().getAsLong() - spentNanos;
-        Sieve sieve = Sieve.of(state, topic, "", context.clock().millis());
+        DeliveryFilter deliveryFilter = DeliveryFilter.of(state, topic, "", context.clock().millis());
         List<PartitionWalk> walks = IntStream.range(0, cursor.ranges().size())
                 .mapToObj(partition -> walk(cursor, partition))
                 .toList();
@@ -92,7 +92,7 @@ final class Scan {
         while (!turns.isEmpty() && !isFull() && !isSpent()) {
             PartitionWalk walk = turns.remove();
             try {
-                walk.takeBatch().ifPresent(batch -> look(walk, batch, sieve));
+                walk.takeBatch().ifPresent(batch -> look(walk, batch, deliveryFilter));
             } catch (IOException e) {
                 throw context.unreadable(e);
             }
@@ -119,7 +119,7 @@ final class Scan {
                 Math.min(READ_BYTES_MAX, AHEAD_BYTES_MAX / cursor.ranges().size()));
     }
 
-    private void look(PartitionWalk walk, RecordBatch batch, Sieve sieve) {
+    private void look(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
         scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
         List<ByteBuffer> records = BatchRecords.of(topic, walk.partition(), batch);
         while (walk.isWithin(batch) && !isFull()) {
@@ -130,16 +130,16 @@ final class Scan {
                         new Place(walk.partition(), offset),
                         batch,
                         records.get((int) (offset - batch.baseOffset())),
-                        sieve);
+                        deliveryFilter);
             }
         }
     }
 
-    private void look(Place place, RecordBatch batch, ByteBuffer encoded, Sieve sieve) {
+    private void look(Place place, RecordBatch batch, ByteBuffer encoded, DeliveryFilter deliveryFilter) {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
             Record record = RecordCodec.decodeCompactly(encoded);
-            if (query.criteria().areMetBy(record, batch.appendTimeMillis()) && sieve.admits(batch, encoded, 1)) {
+            if (query.criteria().areMetBy(record, batch.appendTimeMillis()) && deliveryFilter.admits(batch, encoded, 1)) {
                 keep(place, batch, record);
             }
         } catch (InvalidBatchException e) {

@@ -43,8 +43,8 @@ public final class Searches {
     private final Supplier<CompletableFuture<Void>> caughtUp;
     private final Executor searching;
     private final ScheduledExecutorService tailing;
-    private final Semaphore searchRoom = new Semaphore(SEARCHES_MAX);
-    private final Semaphore tailRoom = new Semaphore(TAILS_MAX);
+    private final Semaphore searchPermits = new Semaphore(SEARCHES_MAX);
+    private final Semaphore tailPermits = new Semaphore(TAILS_MAX);
     private volatile boolean isDraining;
 
     /** Creates the search service. The threads of both executors block on the disk and must not be interrupted. */
@@ -66,7 +66,7 @@ public final class Searches {
      * cursor.
      */
     public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
-        return admit(searchRoom, searching, query, topic -> {
+        return admit(searchPermits, searching, query, topic -> {
             Scan scan = new Scan(state, context, topic, query);
             Cursor rest = scan.advance(
                     query.cursor().isEmpty()
@@ -90,14 +90,14 @@ public final class Searches {
     public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
         if (last > 0 && query.cursor().isEmpty()) {
             return admit(
-                    searchRoom,
+                    searchPermits,
                     searching,
                     query,
                     topic -> CompletableFuture.completedFuture(newest(topic, query.limitedTo(last))));
         }
         long deadlineNanos = context.nanoClock().getAsLong() + wait.toNanos();
         return admit(
-                tailRoom,
+                tailPermits,
                 tailing,
                 query,
                 topic -> follow(
@@ -115,15 +115,15 @@ public final class Searches {
     }
 
     private CompletableFuture<Findings> admit(
-            Semaphore room, Executor executor, Query query, Function<Topic, CompletableFuture<Findings>> work) {
+            Semaphore permits, Executor executor, Query query, Function<Topic, CompletableFuture<Findings>> work) {
         requireServing();
         CompletableFuture<Void> upToDate = caughtUp.get();
-        if (!room.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             throw BrokerException.of(Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
                     .retryAfter(Duration.ofSeconds(1));
         }
         return upToDate.thenComposeAsync(done -> work.apply(topicOf(query)), executor)
-                .whenComplete((findings, failure) -> room.release());
+                .whenComplete((findings, failure) -> permits.release());
     }
 
     private void requireServing() {

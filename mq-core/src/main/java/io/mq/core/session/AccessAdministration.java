@@ -4,7 +4,7 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
@@ -60,8 +60,8 @@ public final class AccessAdministration {
     /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
-    private final Grant grant;
-    private final Trail trail;
+    private final Authorizer authorizer;
+    private final AuditTrail trail;
     private final AccessEntries entries;
     private final PasswordChecks passwords;
     private final InstantSource clock;
@@ -75,13 +75,13 @@ public final class AccessAdministration {
     public record NewToken(AccessToken token, String secret) {}
 
     AccessAdministration(
-            Grant grant,
-            Trail trail,
+            Authorizer authorizer,
+            AuditTrail trail,
             AccessEntries entries,
             PasswordChecks passwords,
             InstantSource clock,
             RandomGenerator random) {
-        this.grant = grant;
+        this.authorizer = authorizer;
         this.trail = trail;
         this.entries = entries;
         this.passwords = passwords;
@@ -94,15 +94,15 @@ public final class AccessAdministration {
     }
 
     private <T> CompletableFuture<T> change(String action, String object, Supplier<CompletableFuture<T>> change) {
-        return trail.change(grant.caller().name(), action, object, change);
+        return trail.change(authorizer.caller().name(), action, object, change);
     }
 
     private void requireAdministrator() {
-        grant.require(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        authorizer.require(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     private boolean isAdministrator() {
-        return grant.allows(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        return authorizer.allows(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     /**
@@ -110,8 +110,8 @@ public final class AccessAdministration {
      * because the token could then be used to create another token that never expires.
      */
     private void requireAdministratorOr(String user) {
-        Caller caller = grant.caller();
-        if (!caller.isKnown() || !caller.name().equals(user) || grant.identity() instanceof Identity.Token) {
+        Caller caller = authorizer.caller();
+        if (!caller.isKnown() || !caller.name().equals(user) || authorizer.identity() instanceof Identity.Token) {
             requireAdministrator();
         }
     }
@@ -241,7 +241,7 @@ public final class AccessAdministration {
         Permission asked = Permission.of(List.of(operation), resource);
         Resource theOne = asked.theOne();
         Operation first = asked.operations().iterator().next();
-        Caller caller = grant.caller();
+        Caller caller = authorizer.caller();
         if (user.isPresent() && !user.get().equals(caller.name())) {
             requireAdministrator();
             caller = new Caller(
@@ -260,7 +260,7 @@ public final class AccessAdministration {
     public CompletableFuture<Quota> setQuota(Quota quota) {
         requireAdministrator();
         Subject subject = requireValid(quota.subject());
-        quota.bounds().forEach(Bound::requireValid);
+        quota.bounds().forEach(QuotaLimit::requireValid);
         Quota valid = new Quota(subject, quota.bounds());
         return change(
                 "alter",
@@ -312,7 +312,7 @@ public final class AccessAdministration {
 
     /** Returns all tokens for an administrator, and otherwise the caller's own tokens. */
     public List<AccessToken> tokens() {
-        String caller = grant.caller().name();
+        String caller = authorizer.caller().name();
         boolean isAll = isAdministrator();
         if (!isAll) {
             requireAdministratorOr(caller);
@@ -328,7 +328,7 @@ public final class AccessAdministration {
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
-        String name = owner.orElseGet(() -> grant.caller().name());
+        String name = owner.orElseGet(() -> authorizer.caller().name());
         requireAdministratorOr(name);
         requireUser(name);
         String validLabel = Subject.requireValidName("label", label);
@@ -343,7 +343,7 @@ public final class AccessAdministration {
         String secret = AccessToken.newSecret(random);
         AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits);
         if (!isAdministrator()) {
-            requireRoomFor(token, now);
+            requireCapacityFor(token, now);
         }
         return change(
                 "create",
@@ -353,7 +353,7 @@ public final class AccessAdministration {
                         .thenApply(isNew -> new NewToken(token, secret)));
     }
 
-    private void requireRoomFor(AccessToken token, Instant now) {
+    private void requireCapacityFor(AccessToken token, Instant now) {
         int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
                 .filter(each -> each.owner().equals(token.owner()) && !each.hasEnded(now))
                 .mapToInt(each -> 1 + each.limits().size())
@@ -379,9 +379,9 @@ public final class AccessAdministration {
     public CompletableFuture<Void> deleteToken(String id) {
         Optional<String> owner = policy().token(id).map(AccessToken::owner);
         // Treat an unknown token like another user's token, so that the error does not reveal which ids exist.
-        if (owner.isEmpty() || !owner.get().equals(grant.caller().name())) {
+        if (owner.isEmpty() || !owner.get().equals(authorizer.caller().name())) {
             requireAdministrator();
-        } else if (!grant.identity().equals(new Identity.Token(id))) {
+        } else if (!authorizer.identity().equals(new Identity.Token(id))) {
             requireAdministratorOr(owner.get());
         }
         return delete(

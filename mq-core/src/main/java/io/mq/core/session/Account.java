@@ -1,6 +1,6 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -10,8 +10,8 @@ public record Account(String user, Usage published, Usage consumed, AtomicIntege
     Account(String user, LongSupplier nanoClock) {
         this(
                 user,
-                new Usage(Bound.PUBLISH_MESSAGES, Bound.PUBLISH_BYTES, nanoClock),
-                new Usage(Bound.CONSUME_MESSAGES, Bound.CONSUME_BYTES, nanoClock),
+                new Usage(QuotaLimit.PUBLISH_MESSAGES, QuotaLimit.PUBLISH_BYTES, nanoClock),
+                new Usage(QuotaLimit.CONSUME_MESSAGES, QuotaLimit.CONSUME_BYTES, nanoClock),
                 new AtomicInteger());
     }
 }

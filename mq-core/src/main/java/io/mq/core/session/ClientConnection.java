@@ -1,6 +1,6 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -27,7 +27,7 @@ public final class ClientConnection {
             return;
         }
         if (user.connections().getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
-            throw Bound.CONNECTIONS.exceeded(max, "close or share a connection").retryAfter(RETRY);
+            throw QuotaLimit.CONNECTIONS.exceeded(max, "close or share a connection").retryAfter(RETRY);
         }
         users.add(user);
     }

@@ -1,6 +1,6 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.TopicCreator;
 import io.mq.core.broker.Broker;
 import io.mq.core.command.CreateTopicCommand.Created;
@@ -37,12 +37,12 @@ final class CreatedTopics {
     }
 
     /** @throws io.mq.core.error.BrokerException if the topic is new and the caller's topic quota is used up */
-    CompletableFuture<Created> create(Grant grant, String name, int partitions, TopicConfig config) {
-        if (!grant.caller().isKnown()) {
+    CompletableFuture<Created> create(Authorizer authorizer, String name, int partitions, TopicConfig config) {
+        if (!authorizer.caller().isKnown()) {
             return broker.topics().create(name, partitions, config);
         }
-        TopicCreator creator = new TopicCreator(name, grant.caller().name());
-        reserve(creator, grant.max(Bound.TOPICS));
+        TopicCreator creator = new TopicCreator(name, authorizer.caller().name());
+        reserve(creator, authorizer.max(QuotaLimit.TOPICS));
         try {
             return broker.topics()
                     .create(name, partitions, config)
@@ -56,7 +56,7 @@ final class CreatedTopics {
 
     private synchronized void reserve(TopicCreator creator, long max) {
         if (max < Long.MAX_VALUE && !exists(creator.topic()) && countOthers(creator) >= max) {
-            throw Bound.TOPICS.exceeded(max, "delete a topic");
+            throw QuotaLimit.TOPICS.exceeded(max, "delete a topic");
         }
         underWay.add(creator);
     }

@@ -10,10 +10,10 @@ import java.util.Optional;
  * @param authorization the value of the {@code authorization} header (RFC 9110)
  * @param certificates the client's certificate chain, leaf first, as verified by the TLS handshake; may be empty
  * @param address the client's address, without the port
- * @param passedOn the value of {@link PassedOn#HEADER}, which is untrusted because any client can send it
+ * @param forwardedCaller the value of {@link ForwardedCaller#HEADER}, which is untrusted because any client can send it
  */
 public record Credentials(
-        Optional<String> authorization, List<X509Certificate> certificates, String address, Optional<String> passedOn) {
+        Optional<String> authorization, List<X509Certificate> certificates, String address, Optional<String> forwardedCaller) {
 
     /** Enough for a JWT with 600 group ids; Microsoft Entra puts at most 200 into a token. */
     static final int AUTHORIZATION_CHARS_MAX = 32 << 10;

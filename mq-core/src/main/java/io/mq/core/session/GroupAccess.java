@@ -40,13 +40,13 @@ final class GroupAccess {
     /** Storing a filter scope removes up to this many unused scopes, so that unused scopes cannot accumulate. */
     private static final int UNUSED_SCOPES_REMOVED_MAX = 16;
 
-    private final Grant grant;
+    private final Authorizer authorizer;
     private final Broker broker;
     private final AccessEntries entries;
     private final InstantSource clock;
 
-    GroupAccess(Grant grant, Broker broker, InstantSource clock) {
-        this.grant = grant;
+    GroupAccess(Authorizer authorizer, Broker broker, InstantSource clock) {
+        this.authorizer = authorizer;
         this.broker = broker;
         this.entries = broker.accessEntries();
         this.clock = clock;
@@ -79,7 +79,7 @@ final class GroupAccess {
      * requirement.
      */
     <T> CompletableFuture<T> whenDeletable(String group, Supplier<CompletableFuture<T>> deletion) {
-        if (grant.consumableTopics().coversEveryTopic()) {
+        if (authorizer.consumableTopics().coversEveryTopic()) {
             return deletion.get();
         }
         return broker.caughtUp().thenCompose(upToDate -> {
@@ -102,7 +102,7 @@ final class GroupAccess {
             }
             return alteration.get();
         };
-        TopicScope own = grant.consumableTopics();
+        TopicScope own = authorizer.consumableTopics();
         if (own.coversEveryTopic()) {
             return change.filter().isEmpty()
                     ? withinScope.get()
@@ -119,15 +119,15 @@ final class GroupAccess {
         List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
         GroupSettings before = found.map(GroupDescription::settings).orElse(GroupSettings.DEFAULTS);
         GroupSettings after = before.with(change);
-        boolean consumesAll = topics.stream().allMatch(topic -> grant.allows(Operation.CONSUME, Kind.TOPIC, topic));
+        boolean consumesAll = topics.stream().allMatch(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic));
         boolean mayFilter =
-                consumesAll && grant.operations(Kind.TOPIC, Optional.empty()).contains(Operation.CONSUME);
+                consumesAll && authorizer.operations(Kind.TOPIC, Optional.empty()).contains(Operation.CONSUME);
         boolean isNewFilter = !after.filter().equals(before.filter());
         if (isNewFilter && !mayFilter) {
             throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");
         }
         // With seek on the group, the caller could skip the messages of these topics anyway.
-        boolean maySkipAll = grant.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
+        boolean maySkipAll = authorizer.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
         if (!after.equals(before) && !consumesAll && !maySkipAll) {
             throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
         }
@@ -139,12 +139,12 @@ final class GroupAccess {
     }
 
     private boolean seesAll(List<String> topics) {
-        return topics.stream().allMatch(topic -> grant.sees(Kind.TOPIC, topic));
+        return topics.stream().allMatch(topic -> authorizer.sees(Kind.TOPIC, topic));
     }
 
     /** Creates an error that names no topic, because the group's topics may be hidden from the caller. */
     private BrokerException refused(Operation operation, String group, String action) {
-        return grant.refused(operation, Resource.group(group), action.formatted(group));
+        return authorizer.refused(operation, Resource.group(group), action.formatted(group));
     }
 
     private Optional<GroupDescription> find(String group) {

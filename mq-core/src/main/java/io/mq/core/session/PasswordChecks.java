@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * Verifies and hashes passwords on a single dedicated thread, because each operation takes tens of milliseconds. A
- * password guessing attack can therefore delay only other sign-ins, and only until {@link Guesses} throttles it.
+ * password guessing attack can therefore delay only other sign-ins, and only until {@link LoginThrottle} throttles it.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -49,8 +49,8 @@ final class PasswordChecks {
     private static final long IDLE_SECONDS = 10;
 
     private final AccessPolicy policy;
-    private final OtherUsers others;
-    private final Guesses guesses;
+    private final ExternalUsers others;
+    private final LoginThrottle loginThrottle;
     private final ThreadPoolExecutor checks;
 
     /**
@@ -65,10 +65,10 @@ final class PasswordChecks {
 
     private record Attempt(String user, CharBuffer password, String address) {}
 
-    PasswordChecks(AccessPolicy policy, OtherUsers others, LongSupplier nanoClock) {
+    PasswordChecks(AccessPolicy policy, ExternalUsers others, LongSupplier nanoClock) {
         this.policy = policy;
         this.others = others;
-        this.guesses = new Guesses(nanoClock);
+        this.loginThrottle = new LoginThrottle(nanoClock);
         this.checks = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
                     Thread thread = new Thread(task, "mq-passwords");
@@ -86,7 +86,7 @@ final class PasswordChecks {
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
      */
     CompletableFuture<Identity> check(String user, char[] password, String address) {
-        guesses.requireTurn(address);
+        loginThrottle.requireTurn(address);
         Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
         requireFewRivals(attempt);
         if (!calls.tryAcquire()) {
@@ -142,12 +142,12 @@ final class PasswordChecks {
 
     private Identity checkNow(String user, char[] password, String address) {
         // The address may have become throttled while this check was queued.
-        guesses.requireTurn(address);
+        loginThrottle.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
-            guesses.failed(address, user);
+            loginThrottle.failed(address, user);
             return wrong();
         });
-        guesses.succeeded(address, user);
+        loginThrottle.succeeded(address, user);
         return identity;
     }
 

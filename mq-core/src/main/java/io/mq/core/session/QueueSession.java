@@ -17,7 +17,7 @@ import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.Membership;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.RedriveRequest;
@@ -43,27 +43,27 @@ import java.util.function.Supplier;
 public final class QueueSession {
     private final Session session;
     private final Broker broker;
-    private final Grant grant;
+    private final Authorizer authorizer;
 
     QueueSession(Session session, Broker broker) {
         this.session = session;
         this.broker = broker;
-        this.grant = session.grant();
+        this.authorizer = session.authorizer();
     }
 
     private void requireConsumer(String topic, String group) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        grant.require(Operation.CONSUME, Kind.GROUP, group);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.require(Operation.CONSUME, Kind.GROUP, group);
     }
 
     private void requireMover(String topic, String group) {
-        grant.require(Operation.SEEK, Kind.GROUP, group);
-        grant.requireSight(Kind.TOPIC, topic);
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        authorizer.requireVisible(Kind.TOPIC, topic);
     }
 
     private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
         return session.trail()
-                .change(grant.caller().name(), action, Resource.group(group).toString(), change);
+                .change(authorizer.caller().name(), action, Resource.group(group).toString(), change);
     }
 
     private <T> CompletableFuture<T> move(
@@ -84,15 +84,15 @@ public final class QueueSession {
      * Alters a log group or a queue group. Adding a topic needs the same topic permission as a first receive or a seek.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
-        boolean maySeek = grant.allows(Operation.SEEK, Kind.GROUP, group);
+        boolean maySeek = authorizer.allows(Operation.SEEK, Kind.GROUP, group);
         if (!maySeek) {
-            grant.require(Operation.CONSUME, Kind.GROUP, group);
+            authorizer.require(Operation.CONSUME, Kind.GROUP, group);
         }
         for (String topic : topics) {
             if (maySeek && change.filter().orElse("").isEmpty()) {
-                grant.requireSight(Kind.TOPIC, topic);
+                authorizer.requireVisible(Kind.TOPIC, topic);
             } else {
-                grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+                authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
             }
         }
         return session.groupAccess()
@@ -110,11 +110,11 @@ public final class QueueSession {
      * Calls {@link Queues#receive}. If the caller loses the permission while waiting, the leased messages are released
      * without counting a delivery attempt.
      */
-    public CompletableFuture<Parcel> receive(WorkRequest request, int messagesMax, Duration wait) {
+    public CompletableFuture<LeasedBatch> receive(WorkRequest request, int messagesMax, Duration wait) {
         Runnable check = () -> requireConsumer(request.topic(), request.group());
-        CompletableFuture<Parcel> received = session.whileAllowed(
-                check, () -> broker.queues().receive(guarded(request, check), messagesMax, wait), Parcel::release);
-        var unused = received.thenAccept(parcel -> session.consumed(parcel.count(), parcel.bytes()));
+        CompletableFuture<LeasedBatch> received = session.whileAllowed(
+                check, () -> broker.queues().receive(guarded(request, check), messagesMax, wait), LeasedBatch::release);
+        var unused = received.thenAccept(leasedBatch -> session.consumed(leasedBatch.count(), leasedBatch.bytes()));
         return received;
     }
 
@@ -139,8 +139,8 @@ public final class QueueSession {
      * because the result of the group's filter reveals information about the message's headers.
      */
     public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        grant.requireSight(Kind.GROUP, group);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
         return broker.queues()
                 .operations()
                 .explain(
@@ -151,8 +151,8 @@ public final class QueueSession {
     }
 
     public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        grant.requireSight(Kind.GROUP, group);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
         return session.read(topic, () -> broker.queues().operations().list(topic, group, request))
                 .thenApply(listing -> {
                     listing.messages()
@@ -188,8 +188,8 @@ public final class QueueSession {
             Optional<ByteBuffer> payload,
             List<Header> headers,
             Set<String> removedHeaders) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
         return move("edit", topic, group, queue -> queue.edit(topic, group, message, payload, headers, removedHeaders));
     }
 
@@ -197,25 +197,25 @@ public final class QueueSession {
         if (request.action() != RedriveRequest.Action.SHOW) {
             return move("redrive", topic, group, queue -> queue.redrive(topic, group, request));
         }
-        grant.requireSight(Kind.GROUP, group);
-        grant.requireSight(Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
+        authorizer.requireVisible(Kind.TOPIC, topic);
         return broker.queues().operations().redrive(topic, group, request);
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, FailureFilter filter, int perSecond) {
-        requireSightOf(filter, topic);
+        requireVisible(filter, topic);
         return move("redrive", topic, group, queue -> queue.triage(topic, group).redrive(filter, perSecond));
     }
 
     public CompletableFuture<FailureTally> tally(String topic, String group, DeliveryState state) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
-        grant.requireSight(Kind.GROUP, group);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
         return broker.queues().operations().triage(topic, group).tally(state);
     }
 
     /** Authorizes and calls {@link Triage#discard}. */
     public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
-        requireSightOf(request.filter(), topic);
+        requireVisible(request.filter(), topic);
         requireMover(topic, group);
         Triage triage = broker.queues().operations().triage(topic, group);
         return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
@@ -225,9 +225,9 @@ public final class QueueSession {
      * Filtering by failure reason needs {@code consume} on the topic. A reason may quote the message, so the number of
      * matches could reveal message content.
      */
-    private void requireSightOf(FailureFilter filter, String topic) {
+    private void requireVisible(FailureFilter filter, String topic) {
         if (filter.reason().isPresent()) {
-            grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+            authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         }
     }
 }

@@ -12,20 +12,20 @@ import io.mq.core.broker.Fetched;
 import io.mq.core.broker.FetchedBatches;
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
-import io.mq.core.broker.ProducerOpening;
+import io.mq.core.broker.ProducerOpenRequest;
 import io.mq.core.broker.PublishRequest;
 import io.mq.core.broker.Published;
 import io.mq.core.broker.SeekRequest;
 import io.mq.core.broker.Shredded;
-import io.mq.core.broker.SoughtTopic;
+import io.mq.core.broker.TopicSeekResult;
 import io.mq.core.broker.StuckReaders;
 import io.mq.core.broker.TopicDescription;
-import io.mq.core.broker.TopicFigures;
+import io.mq.core.broker.TopicCounters;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.CreateTopicCommand.Created;
 import io.mq.core.command.SeekCommand.Sought;
-import io.mq.core.delivery.Feed;
+import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
@@ -59,21 +59,21 @@ public final class Session {
 
     private final Sessions sessions;
     private final Broker broker;
-    private final Grant grant;
-    private final Trail trail;
+    private final Authorizer authorizer;
+    private final AuditTrail trail;
 
     /** Null for an anonymous caller. */
     private final Account account;
 
-    Session(Sessions sessions, Broker broker, Grant grant, Trail trail, Account account) {
+    Session(Sessions sessions, Broker broker, Authorizer authorizer, AuditTrail trail, Account account) {
         this.sessions = sessions;
         this.broker = broker;
-        this.grant = grant;
+        this.authorizer = authorizer;
         this.trail = trail;
         this.account = account;
     }
 
-    Trail trail() {
+    AuditTrail trail() {
         return trail;
     }
 
@@ -82,34 +82,34 @@ public final class Session {
     }
 
     GroupAccess groupAccess() {
-        return new GroupAccess(grant, broker, sessions.clock());
+        return new GroupAccess(authorizer, broker, sessions.clock());
     }
 
     /** Checks a permission now, while the call waits and before its result is delivered; see {@link WaitingCalls#guard}. */
     <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         check.run();
-        requireRoomToConsume();
-        return grant == Grant.FREE ? call.get() : sessions.waitingCalls().guard(call.get(), check, discard);
+        requireConsumeQuota();
+        return authorizer == Authorizer.FREE ? call.get() : sessions.waitingCalls().guard(call.get(), check, discard);
     }
 
     /** Runs a read that fails if the caller lacks or loses the permission to consume the topic. */
     <T> CompletableFuture<T> read(String topic, Supplier<CompletableFuture<T>> call) {
-        return whileAllowed(() -> grant.require(Operation.CONSUME, Kind.TOPIC, topic), call, unread -> {});
+        return whileAllowed(() -> authorizer.require(Operation.CONSUME, Kind.TOPIC, topic), call, unread -> {});
     }
 
     private <T> CompletableFuture<T> change(
             Operation operation, Resource resource, Supplier<CompletableFuture<T>> change) {
-        return trail.change(grant.caller().name(), operation.toString(), resource.toString(), change);
+        return trail.change(authorizer.caller().name(), operation.toString(), resource.toString(), change);
     }
 
     private <T> CompletableFuture<T> alterCluster(String action, String object, Supplier<CompletableFuture<T>> change) {
-        grant.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
-        return trail.change(grant.caller().name(), action, object, change);
+        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        return trail.change(authorizer.caller().name(), action, object, change);
     }
 
     /** Returns the caller's identity and permissions. */
-    public Grant grant() {
-        return grant;
+    public Authorizer authorizer() {
+        return authorizer;
     }
 
     /**
@@ -118,31 +118,31 @@ public final class Session {
      *
      * @param end receives the error that must end the call if the caller loses a permission that the call uses
      */
-    public Session lasting(Consumer<BrokerException> end) {
-        return sessions.lasting(this, end);
+    public Session longLived(Consumer<BrokerException> end) {
+        return sessions.longLived(this, end);
     }
 
-    /** Stops the periodic permission checks of a session that {@link #lasting} returned. Idempotent. */
+    /** Stops the periodic permission checks of a session that {@link #longLived} returned. Idempotent. */
     public void close() {
         sessions.ended(this);
     }
 
     /**
-     * Returns the value of {@link PassedOn#HEADER} for forwarding this caller's call to another node, or empty if
+     * Returns the value of {@link ForwardedCaller#HEADER} for forwarding this caller's call to another node, or empty if
      * authentication is off.
      */
-    public Optional<String> passedOn() {
-        return sessions.isOn() ? Optional.of(PassedOn.encode(grant.identity(), trail.address())) : Optional.empty();
+    public Optional<String> forwardedCaller() {
+        return sessions.isOn() ? Optional.of(ForwardedCaller.encode(authorizer.identity(), trail.address())) : Optional.empty();
     }
 
     /** Requires an authenticated caller, for operations that need no particular permission. */
     public void requireUser() {
-        grant.requireUser();
+        authorizer.requireUser();
     }
 
     /** Returns the operations that manage users, tokens, rules and quotas. */
     public AccessAdministration access() {
-        return sessions.administration(grant, trail);
+        return sessions.administration(authorizer, trail);
     }
 
     public QueueSession queues() {
@@ -159,28 +159,28 @@ public final class Session {
     }
 
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
-        grant.require(Operation.CREATE, Kind.TOPIC, name);
+        authorizer.require(Operation.CREATE, Kind.TOPIC, name);
         return change(
                 Operation.CREATE,
                 Resource.topic(name),
-                () -> sessions.createdTopics().create(grant, name, partitions, config));
+                () -> sessions.createdTopics().create(authorizer, name, partitions, config));
     }
 
     public CompletableFuture<Topic> alterTopic(String name, int partitions, TopicConfig change) {
-        grant.require(Operation.ALTER, Kind.TOPIC, name);
+        authorizer.require(Operation.ALTER, Kind.TOPIC, name);
         return change(
                 Operation.ALTER, Resource.topic(name), () -> broker.topics().alter(name, partitions, change));
     }
 
     public CompletableFuture<Topic> deleteTopic(String name) {
-        grant.require(Operation.DELETE, Kind.TOPIC, name);
+        authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         return change(
                 Operation.DELETE, Resource.topic(name), () -> broker.topics().delete(name));
     }
 
     /** Shredding rotates the master key of all topics, so it also needs {@code alter} on the cluster. */
     public CompletableFuture<Shredded> shredTopic(String name) {
-        grant.require(Operation.DELETE, Kind.TOPIC, name);
+        authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         return alterCluster(
                 "shred",
                 Resource.topic(name).toString(),
@@ -191,12 +191,12 @@ public final class Session {
     public List<TopicDescription> topics() {
         return broker.topics().list().stream()
                 .filter(description ->
-                        grant.sees(Kind.TOPIC, description.topic().name()))
+                        authorizer.sees(Kind.TOPIC, description.topic().name()))
                 .toList();
     }
 
     public TopicDescription describeTopic(String name) {
-        grant.requireSight(Kind.TOPIC, name);
+        authorizer.requireVisible(Kind.TOPIC, name);
         return broker.topics().describe(name);
     }
 
@@ -205,44 +205,44 @@ public final class Session {
         return broker.topics().describe(topic);
     }
 
-    public TopicFigures topicFigures(Topic topic) {
-        grant.requireSight(Kind.TOPIC, topic.name());
-        return broker.status().figures().of(topic);
+    public TopicCounters topicCounters(Topic topic) {
+        authorizer.requireVisible(Kind.TOPIC, topic.name());
+        return broker.status().counters().of(topic);
     }
 
     /** Returns how long a publish stream must stop reading to keep the caller within the publish quota. */
     public long publishPauseNanos() {
-        return account == null ? 0 : account.published().waitNanos(grant.quota());
+        return account == null ? 0 : account.published().waitNanos(authorizer.quota());
     }
 
     /** Returns how long a consume stream must stop sending to keep the caller within the consume quota. */
     public long consumePauseNanos() {
-        return account == null ? 0 : account.consumed().waitNanos(grant.quota());
+        return account == null ? 0 : account.consumed().waitNanos(authorizer.quota());
     }
 
     /** Counts messages that were sent to the caller against the consume quota. */
     public void consumed(int messages, long bytes) {
         if (account != null) {
-            account.consumed().add(messages, bytes, grant.quota());
+            account.consumed().add(messages, bytes, authorizer.quota());
         }
     }
 
     private void published(int messages, long bytes) {
         if (account != null) {
-            account.published().add(messages, bytes, grant.quota());
+            account.published().add(messages, bytes, authorizer.quota());
         }
     }
 
     /** Throws if the caller is over the publish quota. Used for unary calls, which cannot be throttled like streams. */
-    public void requireRoomToPublish() {
+    public void requirePublishQuota() {
         if (account != null) {
-            account.published().requireRoom(grant.quota());
+            account.published().requireQuota(authorizer.quota());
         }
     }
 
-    private void requireRoomToConsume() {
+    private void requireConsumeQuota() {
         if (account != null) {
-            account.consumed().requireRoom(grant.quota());
+            account.consumed().requireQuota(authorizer.quota());
         }
     }
 
@@ -250,9 +250,9 @@ public final class Session {
         if (request.isDeadLetter()) {
             requireDeadLetters(request.topic());
         } else {
-            grant.require(Operation.PUBLISH, Kind.TOPIC, request.topic());
+            authorizer.require(Operation.PUBLISH, Kind.TOPIC, request.topic());
         }
-        requireRoomToPublish();
+        requirePublishQuota();
         published(1, request.record().sizeInBytes());
         return broker.publisher().publish(request);
     }
@@ -263,14 +263,14 @@ public final class Session {
      */
     private void requireDeadLetters(String topic) {
         String deadLetters = topic + Names.DEAD_LETTER_SUFFIX;
-        if (!grant.allows(Operation.CONSUME, Kind.TOPIC, topic)
-                || grant.isDenied(Operation.PUBLISH, Kind.TOPIC, deadLetters)) {
-            grant.require(Operation.PUBLISH, Kind.TOPIC, deadLetters);
+        if (!authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic)
+                || authorizer.isDenied(Operation.PUBLISH, Kind.TOPIC, deadLetters)) {
+            authorizer.require(Operation.PUBLISH, Kind.TOPIC, deadLetters);
         }
     }
 
-    public CompletableFuture<Start> startProducer(ProducerOpening opening) {
-        grant.require(Operation.PUBLISH, Kind.TOPIC, opening.topic());
+    public CompletableFuture<Start> startProducer(ProducerOpenRequest opening) {
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, opening.topic());
         return broker.batchPublisher().start(opening);
     }
 
@@ -281,11 +281,11 @@ public final class Session {
 
     /**
      * Counts the batch against the publish quota, but does not enforce the quota. Callers enforce it with
-     * {@link #requireRoomToPublish} or {@link #publishPauseNanos}.
+     * {@link #requirePublishQuota} or {@link #publishPauseNanos}.
      */
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
-        grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
         published(batch.count(), batch.sizeInBytes());
         return broker.batchPublisher().publish(topic, partition, batch, durability, due);
     }
@@ -296,7 +296,7 @@ public final class Session {
     }
 
     public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) {
-        grant.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
         return broker.publisher().cancel(topic, scheduleId);
     }
 
@@ -307,15 +307,15 @@ public final class Session {
         return subscription;
     }
 
-    public Feed feed(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
+    public FetchSession openFetchSession(SubscribeRequest request, OptionalInt shard, Subscriber subscriber) {
         requireNewConsumer(request);
-        Feed feed = broker.consumers().feed(request, shard, subscriber);
-        feed.subscription().checkBeforeSending(() -> requireConsumer(request));
-        return feed;
+        FetchSession fetchSession = broker.consumers().openFetchSession(request, shard, subscriber);
+        fetchSession.subscription().checkBeforeSending(() -> requireConsumer(request));
+        return fetchSession;
     }
 
     public Topic consumedTopic(String name) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, name);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, name);
         return broker.topics().describe(name).topic();
     }
 
@@ -325,9 +325,9 @@ public final class Session {
     }
 
     private void requireConsumer(SubscribeRequest request) {
-        grant.require(Operation.CONSUME, Kind.TOPIC, request.topic());
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, request.topic());
         if (request.hasGroup()) {
-            grant.require(Operation.CONSUME, Kind.GROUP, request.group());
+            authorizer.require(Operation.CONSUME, Kind.GROUP, request.group());
         }
     }
 
@@ -346,7 +346,7 @@ public final class Session {
         return fetch(topic, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
     }
 
-    /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.Reader} */
+    /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.MessageFetcher} */
     public CompletableFuture<Fetched> fetch(
             String topic,
             int partition,
@@ -403,22 +403,22 @@ public final class Session {
         return broker.groups().commit(group, topic, partition, offset, metadata, generation);
     }
 
-    public CompletableFuture<Committed> commitFed(
+    public CompletableFuture<Committed> commitFetched(
             String group, String topic, int partition, long offset, String metadata, long generation) {
         requireCommitter(group, topic);
-        return broker.groups().commitFed(group, topic, partition, offset, metadata, generation);
+        return broker.groups().commitFromFetchSession(group, topic, partition, offset, metadata, generation);
     }
 
     /** A commit also needs {@code consume} on the topic, because in a queue group it settles a message. */
     private void requireCommitter(String group, String topic) {
-        grant.require(Operation.CONSUME, Kind.GROUP, group);
-        grant.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.require(Operation.CONSUME, Kind.GROUP, group);
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         groupAccess().requireFilterCovers(group, topic);
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
-        grant.require(Operation.SEEK, Kind.GROUP, request.group());
-        grant.requireSight(Kind.TOPIC, request.topic());
+        authorizer.require(Operation.SEEK, Kind.GROUP, request.group());
+        authorizer.requireVisible(Kind.TOPIC, request.topic());
         groupAccess().requireFilterCovers(request.group(), request.topic());
         return request.isDryRun()
                 ? broker.groups().seek(request)
@@ -429,19 +429,19 @@ public final class Session {
     }
 
     /** Like {@link #seek}, but also returns the description of the topic. */
-    public CompletableFuture<SoughtTopic> seekTopic(SeekRequest request) {
+    public CompletableFuture<TopicSeekResult> seekTopic(SeekRequest request) {
         return seek(request)
-                .thenApply(partitions -> new SoughtTopic(broker.topics().describe(request.topic()), partitions));
+                .thenApply(partitions -> new TopicSeekResult(broker.topics().describe(request.topic()), partitions));
     }
 
     /**
      * Seeks the group in each of its topics that is visible to the caller, one at a time in name order. If a seek
      * fails, the earlier seeks are not rolled back.
      */
-    public CompletableFuture<List<SoughtTopic>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
-        grant.require(Operation.SEEK, Kind.GROUP, group);
+    public CompletableFuture<List<TopicSeekResult>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
         return broker.caughtUp().thenCompose(upToDate -> {
-            List<SoughtTopic> sought = new ArrayList<>();
+            List<TopicSeekResult> sought = new ArrayList<>();
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
             for (String topic : visiblePartOf(group).topics()) {
                 SeekRequest request = new SeekRequest(group, topic, OptionalInt.empty(), to, isDryRun);
@@ -454,28 +454,28 @@ public final class Session {
     /** Returns the sorted names of the groups that are visible to the caller. */
     public List<String> groups() {
         return broker.groups().names().stream()
-                .filter(name -> grant.sees(Kind.GROUP, name))
+                .filter(name -> authorizer.sees(Kind.GROUP, name))
                 .toList();
     }
 
     /** Describes a group, omitting the topics that are hidden from the caller. */
     public GroupDescription describeGroup(String group) {
-        grant.requireSight(Kind.GROUP, group);
+        authorizer.requireVisible(Kind.GROUP, group);
         return visiblePartOf(group);
     }
 
     private GroupDescription visiblePartOf(String group) {
-        return broker.groups().describe(group).restrictedTo(topic -> grant.sees(Kind.TOPIC, topic));
+        return broker.groups().describe(group).restrictedTo(topic -> authorizer.sees(Kind.TOPIC, topic));
     }
 
     public List<GroupPartition> offsets(String group, String topic) {
-        grant.requireSight(Kind.GROUP, group);
-        grant.requireSight(Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
+        authorizer.requireVisible(Kind.TOPIC, topic);
         return broker.groups().offsets(group, topic);
     }
 
     public CompletableFuture<Boolean> deleteGroup(String group) {
-        grant.require(Operation.DELETE, Kind.GROUP, group);
+        authorizer.require(Operation.DELETE, Kind.GROUP, group);
         return groupAccess()
                 .whenDeletable(
                         group,
@@ -486,16 +486,16 @@ public final class Session {
     }
 
     /** Must be called before any information about this node or the cluster is returned to the caller. */
-    public void requireSightOfCluster() {
-        grant.require(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
+    public void requireClusterVisible() {
+        authorizer.require(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     public boolean seesCluster() {
-        return grant.allows(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
+        return authorizer.allows(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     public CompletableFuture<ClusterDescription> describeCluster() {
-        requireSightOfCluster();
+        requireClusterVisible();
         return broker.cluster().describe();
     }
 

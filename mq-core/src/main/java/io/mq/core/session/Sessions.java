@@ -2,7 +2,7 @@ package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
@@ -44,13 +44,13 @@ public final class Sessions {
     private final CertificateUsers certificateUsers;
     private final TrustedProxies proxies;
     private final Predicate<List<X509Certificate>> isNode;
-    private final OtherUsers others;
+    private final ExternalUsers others;
     private final AccessPolicy policy;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final PasswordChecks passwords;
-    private final KnownHeaders knownHeaders;
-    private final SignInFigures figures = new SignInFigures();
+    private final VerifiedHeaderCache knownHeaders;
+    private final SignInMetrics metrics = new SignInMetrics();
     private final Audit audit;
     private final CreatedTopics createdTopics;
     private final WaitingCalls waitingCalls = new WaitingCalls();
@@ -61,14 +61,14 @@ public final class Sessions {
     private final Accounts accounts;
 
     /** The sessions of long-lived calls, each with the callback that ends the call. */
-    private final Map<Session, Consumer<BrokerException>> lasting = new ConcurrentHashMap<>();
+    private final Map<Session, Consumer<BrokerException>> longLived = new ConcurrentHashMap<>();
 
     /** @param isNode tests whether a certificate chain belongs to a node of this cluster */
     public Sessions(
             Broker broker,
             SessionConfig config,
             Predicate<List<X509Certificate>> isNode,
-            OtherUsers others,
+            ExternalUsers others,
             Audit audit,
             SessionPlatform platform) {
         this.broker = broker;
@@ -81,11 +81,11 @@ public final class Sessions {
         this.clock = platform.clock();
         this.random = platform.random();
         this.passwords = new PasswordChecks(policy, others, platform.nanoClock());
-        this.knownHeaders = new KnownHeaders(random, platform.nanoClock());
+        this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
         this.accounts = new Accounts(platform.nanoClock());
         this.audit = audit;
         this.createdTopics = new CreatedTopics(broker);
-        this.free = new Session(this, broker, Grant.FREE, new Trail(Audit.NONE, clock, ""), null);
+        this.free = new Session(this, broker, Authorizer.FREE, new AuditTrail(Audit.NONE, clock, ""), null);
     }
 
     /** Returns whether authentication is enabled, either as optional or as required. */
@@ -101,12 +101,12 @@ public final class Sessions {
         return proxies;
     }
 
-    public SignInFigures figures() {
-        return figures;
+    public SignInMetrics metrics() {
+        return metrics;
     }
 
     /** Returns the shared session that allows everything. May be called only if authentication is off. */
-    public Session unsigned() {
+    public Session unauthenticated() {
         if (isOn()) {
             throw new IllegalStateException("a call bypassed the authentication filter");
         }
@@ -121,7 +121,7 @@ public final class Sessions {
     private Session ofNobody(String address) {
         return mode == SignIn.REQUIRED
                 ? session(Identity.NOBODY, address)
-                : new Session(this, broker, Grant.FREE, new Trail(audit, clock, address), null);
+                : new Session(this, broker, Authorizer.FREE, new AuditTrail(audit, clock, address), null);
     }
 
     private Session session(Identity identity, String address) {
@@ -131,14 +131,14 @@ public final class Sessions {
                     "'%s' is a local user with a password and cannot be authenticated externally; sign in with the password, or under another name"
                             .formatted(named.name()));
         }
-        Trail trail = new Trail(audit, clock, address);
-        Grant.Refusals refusals = (caller, operation, resource) -> {
-            figures.refused();
+        AuditTrail trail = new AuditTrail(audit, clock, address);
+        Authorizer.Refusals refusals = (caller, operation, resource) -> {
+            metrics.refused();
             trail.refused(caller.name(), operation, resource);
         };
-        Grant grant = new Grant(identity, policy, clock, refusals);
-        Caller caller = grant.caller();
-        return new Session(this, broker, grant, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
+        Authorizer authorizer = new Authorizer(identity, policy, clock, refusals);
+        Caller caller = authorizer.caller();
+        return new Session(this, broker, authorizer, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
     }
 
     /** Returns the usage of each active user on this node. */
@@ -184,7 +184,7 @@ public final class Sessions {
      */
     public void admit(ClientConnection connection, Credentials credentials, Session session) {
         if (session.account() != null && !isFromNode(credentials)) {
-            connection.admit(session.account(), session.grant().max(Bound.CONNECTIONS));
+            connection.admit(session.account(), session.authorizer().max(QuotaLimit.CONNECTIONS));
         }
     }
 
@@ -193,7 +193,7 @@ public final class Sessions {
     }
 
     private void failed(String address, Throwable why) {
-        figures.failed();
+        metrics.failed();
         boolean isSentAway = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
         if (!isSentAway) {
             // Throttled attempts are not audited, because an attacker could flood the audit log with them.
@@ -206,11 +206,11 @@ public final class Sessions {
         if (isFromNode(credentials)) {
             // A node calls either on behalf of a client or anonymously. The name in its certificate is not a user name.
             return CompletableFuture.completedFuture(
-                    credentials.passedOn().map(this::ofPassedOn).orElseGet(() -> ofNobody(credentials.address())));
+                    credentials.forwardedCaller().map(this::ofForwarded).orElseGet(() -> ofNobody(credentials.address())));
         }
         if (credentials.areNone()) {
             if (mode == SignIn.OPTIONAL) {
-                figures.anonymous(credentials.address());
+                metrics.anonymous(credentials.address());
             }
             return CompletableFuture.completedFuture(ofNobody(credentials.address()));
         }
@@ -218,9 +218,9 @@ public final class Sessions {
     }
 
     /** Creates the session for a forwarded call. The forwarding node has already counted and logged the sign-in. */
-    private Session ofPassedOn(String header) {
+    private Session ofForwarded(String header) {
         try {
-            PassedOn caller = PassedOn.decode(header);
+            ForwardedCaller caller = ForwardedCaller.decode(header);
             return caller.identity().equals(Identity.NOBODY)
                     ? ofNobody(caller.address())
                     : session(untilNewPassword(caller.identity()), caller.address());
@@ -254,17 +254,17 @@ public final class Sessions {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return verify(Authorization.parse(header), credentials.address()).thenApply(identity -> {
+        return verify(AuthorizationHeader.parse(header), credentials.address()).thenApply(identity -> {
             knownHeaders.add(header, identity);
             return identity;
         });
     }
 
-    private CompletableFuture<Identity> verify(Authorization authorization, String address) {
-        if (authorization instanceof Authorization.Basic basic) {
+    private CompletableFuture<Identity> verify(AuthorizationHeader authorization, String address) {
+        if (authorization instanceof AuthorizationHeader.Basic basic) {
             return passwords.check(basic.user(), basic.password(), address);
         }
-        String token = ((Authorization.Bearer) authorization).token();
+        String token = ((AuthorizationHeader.Bearer) authorization).token();
         return token.startsWith(AccessToken.PREFIX)
                 ? CompletableFuture.completedFuture(ofToken(token))
                 : others.verify(token);
@@ -278,7 +278,7 @@ public final class Sessions {
         return policy.tokenByHash(AccessToken.hash(token))
                 .map(found -> Identity.ofToken(found))
                 .filter(this::isGood)
-                .orElseThrow(Authorization::unknownToken);
+                .orElseThrow(AuthorizationHeader::unknownToken);
     }
 
     /** Checks the validity period again, because a resumed TLS session skips certificate validation. */
@@ -294,17 +294,17 @@ public final class Sessions {
         return new Identity.Certified(certificateUsers.nameIn(certificate), end);
     }
 
-    Session lasting(Session session, Consumer<BrokerException> end) {
+    Session longLived(Session session, Consumer<BrokerException> end) {
         if (!isOn()) {
             return session;
         }
-        Session opened = new Session(this, broker, session.grant().lasting(), session.trail(), session.account());
-        lasting.put(opened, end);
+        Session opened = new Session(this, broker, session.authorizer().longLived(), session.trail(), session.account());
+        longLived.put(opened, end);
         return opened;
     }
 
     void ended(Session session) {
-        lasting.remove(session);
+        longLived.remove(session);
     }
 
     InstantSource clock() {
@@ -319,8 +319,8 @@ public final class Sessions {
         return createdTopics;
     }
 
-    AccessAdministration administration(Grant grant, Trail trail) {
-        return new AccessAdministration(grant, trail, broker.accessEntries(), passwords, clock, random);
+    AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
+        return new AccessAdministration(authorizer, trail, broker.accessEntries(), passwords, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {
@@ -337,10 +337,10 @@ public final class Sessions {
      */
     public void endLost() {
         accounts.removeIdle(
-                () -> lasting.keySet().stream().map(Session::account).collect(Collectors.toSet()));
+                () -> longLived.keySet().stream().map(Session::account).collect(Collectors.toSet()));
         waitingCalls.endRevoked();
-        lasting.forEach((session, end) -> session.grant().lost().ifPresent(reason -> {
-            if (lasting.remove(session) != null) {
+        longLived.forEach((session, end) -> session.authorizer().lost().ifPresent(reason -> {
+            if (longLived.remove(session) != null) {
                 end(end, reason);
             }
         }));

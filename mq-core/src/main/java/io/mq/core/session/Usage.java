@@ -1,6 +1,6 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Quota;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -20,12 +20,12 @@ public final class Usage {
 
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
-    private final Bound messageBound;
-    private final Bound byteBound;
+    private final QuotaLimit messageBound;
+    private final QuotaLimit byteBound;
     private final Bucket messageBucket;
     private final Bucket byteBucket;
 
-    Usage(Bound messageBound, Bound byteBound, LongSupplier nanoClock) {
+    Usage(QuotaLimit messageBound, QuotaLimit byteBound, LongSupplier nanoClock) {
         this.messageBound = messageBound;
         this.byteBound = byteBound;
         this.messageBucket = new Bucket(nanoClock);
@@ -54,21 +54,21 @@ public final class Usage {
         return quota.isEmpty() ? 0 : Math.max(waitNanos(messageBound, quota.get()), waitNanos(byteBound, quota.get()));
     }
 
-    private long waitNanos(Bound bound, Quota quota) {
+    private long waitNanos(QuotaLimit bound, Quota quota) {
         OptionalLong perSecond = quota.max(bound);
         Bucket bucket = bound == messageBound ? messageBucket : byteBucket;
         return perSecond.isEmpty() ? 0 : bucket.waitNanos(perSecond.getAsLong());
     }
 
     /** @throws BrokerException {@link Reason#QUOTA_EXCEEDED} if the user is currently over a rate limit */
-    void requireRoom(Optional<Quota> quota) {
+    void requireQuota(Optional<Quota> quota) {
         if (quota.isEmpty()) {
             return;
         }
         long forMessages = waitNanos(messageBound, quota.get());
         long forBytes = waitNanos(byteBound, quota.get());
         if (forMessages > 0 || forBytes > 0) {
-            Bound bound = forMessages > forBytes ? messageBound : byteBound;
+            QuotaLimit bound = forMessages > forBytes ? messageBound : byteBound;
             throw bound.exceeded(quota.get().max(bound).orElseThrow(), "send or read less")
                     .retryAfter(Duration.ofNanos(Math.max(forMessages, forBytes)));
         }

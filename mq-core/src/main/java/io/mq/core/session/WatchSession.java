@@ -18,12 +18,12 @@ import java.util.function.Supplier;
 public final class WatchSession {
     private final Session session;
     private final Broker broker;
-    private final Grant grant;
+    private final Authorizer authorizer;
 
     WatchSession(Session session, Broker broker) {
         this.session = session;
         this.broker = broker;
-        this.grant = session.grant();
+        this.authorizer = session.authorizer();
     }
 
     /**
@@ -31,12 +31,12 @@ public final class WatchSession {
      * nothing about other resources.
      */
     public CompletableFuture<Sample> sample() {
-        grant.requireUser();
+        authorizer.requireUser();
         return broker.sampler()
                 .current()
                 .thenApply(sample -> sample.restrictedTo(
-                        topic -> grant.sees(Kind.TOPIC, topic),
-                        group -> grant.sees(Kind.GROUP, group),
+                        topic -> authorizer.sees(Kind.TOPIC, topic),
+                        group -> authorizer.sees(Kind.GROUP, group),
                         session.seesCluster()));
     }
 

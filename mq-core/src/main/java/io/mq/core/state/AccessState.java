@@ -27,8 +27,8 @@ public final class AccessState implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(PutAccessEntryCommand.class, this::put)
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(PutAccessEntryCommand.class, this::put)
                 .on(DeleteAccessEntryCommand.class, command -> delete(command.key()));
     }
 

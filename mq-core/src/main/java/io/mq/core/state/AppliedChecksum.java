@@ -4,7 +4,7 @@ import io.mq.core.command.AdvanceLogStartCommand.Advanced;
 import io.mq.core.command.AppendCommand.Appended;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Topic;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * the same checksum at an index have applied the same entries with the same results. Once two checksums differ, they
  * stay different.
  *
- * <p>The checksum starts at the entry that raises the shard to {@link Levels#RELEASE_0_4}, or at the first entry if the
+ * <p>The checksum starts at the entry that raises the shard to {@link FeatureLevels#RELEASE_0_4}, or at the first entry if the
  * shard already had that level as a single node. It is saved in checkpoints and snapshots. Nodes of different versions
  * compare it, so its inputs may change only with a new feature level.
  *
@@ -108,7 +108,7 @@ public final class AppliedChecksum implements StatePart {
 
     /** Mixes an applied entry's index, its CRC and its commands' results into the checksum. */
     synchronized void entryApplied(long entryIndex, int crc) {
-        if (level.level() >= Levels.RELEASE_0_4) {
+        if (level.level() >= FeatureLevels.RELEASE_0_4) {
             checksum = mix(mix(mix(checksum, entryIndex), crc), answers);
             if (entryIndex / SAMPLE_ENTRIES != index / SAMPLE_ENTRIES) {
                 samples.put(entryIndex, checksum);
@@ -131,7 +131,7 @@ public final class AppliedChecksum implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
+    public void addHandlers(CommandHandlers handlers) {
         // The checksum is updated for every entry, and has no commands of its own.
     }
 

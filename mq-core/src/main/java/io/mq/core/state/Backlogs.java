@@ -107,8 +107,8 @@ public final class Backlogs implements StatePart, LogUser {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(
                         LeaseCommand.class,
                         command -> change(command.queue(), command.now(), backlog -> backlog.lease(command)))
                 .on(

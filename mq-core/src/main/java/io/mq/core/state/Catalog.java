@@ -115,8 +115,8 @@ public final class Catalog implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(CreateTopicCommand.class, this::create)
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(CreateTopicCommand.class, this::create)
                 .on(AlterTopicCommand.class, this::alter)
                 .on(MirrorTopicCommand.class, this::mirror)
                 .on(DeleteTopicCommand.class, command -> delete(require(command.topicId())))

@@ -1,6 +1,6 @@
 package io.mq.core.state;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -20,15 +20,15 @@ public final class FeatureLevel implements StatePart {
     public static final String LEVEL = "feature_level";
 
     private final TableChanges<String, Long> changes = new TableChanges<>();
-    private volatile int level = Levels.FIRST;
+    private volatile int level = FeatureLevels.FIRST;
 
     public int level() {
         return level;
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(RaiseLevelCommand.class, this::raise);
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(RaiseLevelCommand.class, this::raise);
     }
 
     private Integer raise(RaiseLevelCommand command) {
@@ -41,11 +41,11 @@ public final class FeatureLevel implements StatePart {
     }
 
     private static void requireKnown(int level) {
-        if (level > Levels.NEWEST) {
+        if (level > FeatureLevels.NEWEST) {
             throw new StartupException(
                     StartupFailure.NEWER_DATA_FORMAT,
                     "the data has feature level %d, but this version of mq supports levels up to %d; start a newer version"
-                            .formatted(level, Levels.NEWEST));
+                            .formatted(level, FeatureLevels.NEWEST));
         }
     }
 
@@ -56,13 +56,13 @@ public final class FeatureLevel implements StatePart {
 
     /** Sets the newest level. Use this only for an empty shard that is not shared with other nodes. */
     void beginWithNewest() {
-        var unused = raise(new RaiseLevelCommand(Levels.NEWEST));
+        var unused = raise(new RaiseLevelCommand(FeatureLevels.NEWEST));
     }
 
     @Override
     public void load(StateImage image) {
         Map<String, Long> numbers = image.rows(NUMBERS);
-        level = numbers.getOrDefault(LEVEL, (long) Levels.FIRST).intValue();
+        level = numbers.getOrDefault(LEVEL, (long) FeatureLevels.FIRST).intValue();
         requireKnown(level);
     }
 
@@ -73,7 +73,7 @@ public final class FeatureLevel implements StatePart {
 
     @Override
     public void clear() {
-        level = Levels.FIRST;
+        level = FeatureLevels.FIRST;
     }
 
     @Override

@@ -108,8 +108,8 @@ public final class GroupOffsets implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(CommitOffsetCommand.class, this::commit)
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(CommitOffsetCommand.class, this::commit)
                 .on(SeekCommand.class, this::seek)
                 .on(AssignPartitionCommand.class, this::assign)
                 .on(DeleteGroupCommand.class, this::delete);

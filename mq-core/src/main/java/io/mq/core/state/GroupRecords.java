@@ -65,8 +65,8 @@ public final class GroupRecords implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(
                         PutGroupRecordCommand.class,
                         command -> !configured.containsKey(command.group().name()) && put(command.group()))
                 .on(ConfigureGroupCommand.class, this::configure)

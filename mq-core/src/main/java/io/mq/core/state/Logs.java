@@ -94,8 +94,8 @@ public final class Logs implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(AppendCommand.class, this::append)
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AppendCommand.class, this::append)
                 .on(PlacedAppendCommand.class, this::append)
                 .on(AdvanceLogStartCommand.class, this::advanceStart)
                 .on(UseMasterKeyCommand.class, this::use);

@@ -1,6 +1,6 @@
 package io.mq.core.state;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import java.util.HashMap;
@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Saves the partition-to-shard mapping of multi-shard topics in checkpoints. Older versions of mq do not know this
- * table, so mappings are held in memory until the shard reaches {@link Levels#SCALE_OUT}.
+ * table, so mappings are held in memory until the shard reaches {@link FeatureLevels#SCALE_OUT}.
  */
 public final class Placements implements StatePart {
 
@@ -24,11 +24,11 @@ public final class Placements implements StatePart {
     }
 
     private boolean areKept() {
-        return level.level() >= Levels.SCALE_OUT;
+        return level.level() >= FeatureLevels.SCALE_OUT;
     }
 
     @Override
-    public void addRules(Rules rules) {
+    public void addHandlers(CommandHandlers handlers) {
         // Placements have no commands of their own. They change together with their topics.
     }
 

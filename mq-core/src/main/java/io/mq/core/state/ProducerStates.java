@@ -84,8 +84,8 @@ public final class ProducerStates implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(OpenProducerCommand.class, command -> {
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(OpenProducerCommand.class, command -> {
                     catalog.require(command.topicId());
                     return opened(open(command.producerId(), command.after(), command.openedAt()), command.topicId());
                 })

@@ -42,7 +42,7 @@ public final class ShardState implements StateMachine {
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
     private final Backlogs backlogs;
-    private final Timetables timetables;
+    private final DelayIndexes delayIndexes;
 
     /**
      * The parts of the state, with the catalog first. A topic is removed from the catalog first and added to it last,
@@ -50,7 +50,7 @@ public final class ShardState implements StateMachine {
      */
     private final List<StatePart> parts = new ArrayList<>();
 
-    private final Rules rules = new Rules();
+    private final CommandHandlers handlers = new CommandHandlers();
     private StateListener listener = StateListener.NONE;
 
     private ShardState(ShardDirectory directory, LogStorage storage) {
@@ -60,14 +60,14 @@ public final class ShardState implements StateMachine {
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, groups, this::backlogs, () -> listener);
         backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
-        timetables = new Timetables(catalog, logs);
+        delayIndexes = new DelayIndexes(catalog, logs);
         logs.usedBy(backlogs);
-        logs.usedBy(timetables);
+        logs.usedBy(delayIndexes);
         parts.addAll(List.of(
                 catalog,
                 offsets,
                 backlogs,
-                timetables,
+                delayIndexes,
                 producers,
                 logs,
                 // The checksum must precede the level, because it is saved in the level's table.
@@ -77,9 +77,9 @@ public final class ShardState implements StateMachine {
                 keys,
                 groups,
                 new Placements(level)));
-        parts.forEach(part -> part.addRules(rules));
-        rules.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
-        rules.requireComplete();
+        parts.forEach(part -> part.addHandlers(handlers));
+        handlers.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
+        handlers.requireComplete();
     }
 
     /**
@@ -168,8 +168,8 @@ public final class ShardState implements StateMachine {
         return backlogs;
     }
 
-    public Timetables timetables() {
-        return timetables;
+    public DelayIndexes delayIndexes() {
+        return delayIndexes;
     }
 
     public ProducerStates producers() {
@@ -210,7 +210,7 @@ public final class ShardState implements StateMachine {
     @Override
     public <R> R apply(long index, Command<R> command) {
         try {
-            R answer = rules.apply(command);
+            R answer = handlers.apply(command);
             checksum.answered(answer);
             return answer;
         } catch (BrokerException refusal) {

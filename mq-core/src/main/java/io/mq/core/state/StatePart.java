@@ -11,7 +11,7 @@ import java.io.IOException;
 interface StatePart {
 
     /** Registers the handlers for this part's commands. */
-    void addRules(Rules rules);
+    void addHandlers(CommandHandlers handlers);
 
     /** Loads this part's data from a checkpoint. The part must be empty. */
     void load(StateImage image) throws IOException;

@@ -21,7 +21,7 @@ public final class StateTables {
             GroupRecords.SETTINGS,
             Catalog.LIFETIMES,
             Backlogs.PAGES,
-            Timetables.PAGES);
+            DelayIndexes.PAGES);
 
     private StateTables() {}
 }

@@ -250,15 +250,15 @@ public final class StateView {
 
     /** Returns the estimated heap size of the indexes of all scheduled messages. */
     public long scheduledBytes() {
-        return timetables().mapToLong(Timetable::heapBytes).sum();
+        return delayIndexes().mapToLong(DelayIndex::heapBytes).sum();
     }
 
-    public Stream<Timetable> timetables() {
-        return shards.stream().flatMap(shard -> shard.timetables().all());
+    public Stream<DelayIndex> delayIndexes() {
+        return shards.stream().flatMap(shard -> shard.delayIndexes().all());
     }
 
-    public List<Timetable> timetables(Topic topic, int partition) {
-        return shards.get(topic.shardOf(partition)).timetables().of(topic.partition(partition));
+    public List<DelayIndex> delayIndexes(Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition)).delayIndexes().of(topic.partition(partition));
     }
 
     /** Returns whether a group has an offset in every partition of a topic. */

@@ -1,7 +1,7 @@
 package io.mq.core.state;
 
 import io.mq.batch.RecordBatch;
-import io.mq.batch.SealedBatch;
+import io.mq.batch.EncryptedBatch;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
@@ -75,14 +75,14 @@ public final class TopicKeys implements StatePart {
      *     plaintext batch was submitted
      */
     void requireStorable(int topicId, RecordBatch batch) {
-        if (!batch.isSealed()) {
+        if (!batch.isEncrypted()) {
             if (masterKeyId != NONE) {
                 throw BrokerException.notLeading(
                         "encryption was enabled during the request, so nothing was stored; retry");
             }
             return;
         }
-        TopicKey key = byId.get(SealedBatch.keyId(batch));
+        TopicKey key = byId.get(EncryptedBatch.keyId(batch));
         if (key == null || key.topicId() != topicId) {
             throw BrokerException.notLeading(
                     "the topic's new key was not committed, so nothing was stored; retry");
@@ -90,8 +90,8 @@ public final class TopicKeys implements StatePart {
     }
 
     @Override
-    public void addRules(Rules rules) {
-        rules.on(AddTopicKeyCommand.class, command -> add(command.key()));
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AddTopicKeyCommand.class, command -> add(command.key()));
     }
 
     private boolean add(TopicKey key) {

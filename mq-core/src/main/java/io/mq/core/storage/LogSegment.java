@@ -443,7 +443,7 @@ final class LogSegment {
         if (known == null) {
             try (OpenFiles.Lease lease = files.acquire(file)) {
                 ByteBuffer header = readAt(lease, 0, ByteBuffer.allocate(RecordBatch.HEADER_BYTES));
-                known = RecordBatch.wrap(header).isSealed();
+                known = RecordBatch.wrap(header).isEncrypted();
                 isEncrypted = known;
             }
         }

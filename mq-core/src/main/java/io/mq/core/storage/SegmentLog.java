@@ -50,7 +50,7 @@ public final class SegmentLog {
     private volatile long maxTimeMillis;
 
     /** The appended batches that readers cannot see yet, or null if none. Used only by the state machine thread. */
-    private UnseenBatches unseen;
+    private PendingBatches unseen;
 
     private final LogTail tail = new LogTail();
     private final OffsetRanges withoutTtl = new OffsetRanges();
@@ -161,7 +161,7 @@ public final class SegmentLog {
         batch.stamp(baseOffset, leaderEpoch);
         active.reserve(batch);
         if (unseen == null) {
-            unseen = new UnseenBatches();
+            unseen = new PendingBatches();
         }
         unseen.add(active, batch);
         maxTimeMillis = Math.max(maxTimeMillis, batch.appendTimeMillis());

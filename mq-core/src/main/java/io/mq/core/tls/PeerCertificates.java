@@ -23,17 +23,17 @@ public final class PeerCertificates {
     private static final int REMEMBERED_MAX = 1_000;
 
     /** Negative results are cached only briefly, because a node's certificate may just not be valid yet. */
-    private static final Duration REFUSAL_LIFE = Duration.ofSeconds(1);
+    private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(1);
 
     private final Optional<LiveCertificates> forNodes;
     private final InstantSource clock;
-    private final Map<X509Certificate, Verdict> known = new ConcurrentHashMap<>();
+    private final Map<X509Certificate, CachedValidation> known = new ConcurrentHashMap<>();
 
     /** Caches chains that do not belong to a node, so that client calls do not repeat the full validation. */
-    private final Map<List<X509Certificate>, Verdict> others = new ConcurrentHashMap<>();
+    private final Map<List<X509Certificate>, CachedValidation> others = new ConcurrentHashMap<>();
 
     /** @param by the CAs that the chain was validated against */
-    private record Verdict(Authorities by, Instant until) {}
+    private record CachedValidation(Authorities by, Instant until) {}
 
     PeerCertificates(Optional<LiveCertificates> forNodes, InstantSource clock) {
         this.forNodes = forNodes;
@@ -59,18 +59,18 @@ public final class PeerCertificates {
         try {
             forNodes.get().trustManager().checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
         } catch (CertificateException e) {
-            remember(others, chain, new Verdict(authorities, clock.instant().plus(REFUSAL_LIFE)));
+            remember(others, chain, new CachedValidation(authorities, clock.instant().plus(NEGATIVE_CACHE_TTL)));
             return false;
         }
-        remember(known, chain.get(0), new Verdict(authorities, end(chain)));
+        remember(known, chain.get(0), new CachedValidation(authorities, end(chain)));
         return true;
     }
 
-    private static <K> void remember(Map<K, Verdict> verdicts, K key, Verdict verdict) {
-        if (verdicts.size() >= REMEMBERED_MAX) {
-            verdicts.clear();
+    private static <K> void remember(Map<K, CachedValidation> cache, K key, CachedValidation validation) {
+        if (cache.size() >= REMEMBERED_MAX) {
+            cache.clear();
         }
-        verdicts.put(key, verdict);
+        cache.put(key, validation);
     }
 
     /** Returns whether the chain has already been validated against the current CAs and has not expired since. */
@@ -79,7 +79,7 @@ public final class PeerCertificates {
     }
 
     @SuppressWarnings("ReferenceEquality") // A reload creates a new instance, which invalidates cached results.
-    private boolean holds(Verdict before) {
+    private boolean holds(CachedValidation before) {
         return before != null
                 && before.by == forNodes.orElseThrow().contents().authorities()
                 && clock.instant().isBefore(before.until);

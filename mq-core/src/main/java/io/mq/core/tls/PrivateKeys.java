@@ -31,7 +31,7 @@ final class PrivateKeys {
     /** The DER encoding of the EC OID 1.2.840.10045.2.1. The curve must be appended as its parameter. */
     private static final byte[] ELLIPTIC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
 
-    private static final String SAME_KEY_ANEW = "convert it with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW'";
+    private static final String CONVERT_ADVICE = "convert it with 'openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW'";
 
     private PrivateKeys() {}
 
@@ -72,7 +72,7 @@ final class PrivateKeys {
                 case "EC PRIVATE KEY" -> decode(framed(elliptic(block, all), block.contents()));
                 case "ENCRYPTED PRIVATE KEY" -> decode(decrypt(block.contents(), password));
                 default ->
-                    throw new UnusableKeyException("has a key of an unsupported type, " + block.label(), SAME_KEY_ANEW, null);
+                    throw new UnusableKeyException("has a key of an unsupported type, " + block.label(), CONVERT_ADVICE, null);
             };
         } catch (IllegalArgumentException e) {
             throw new UnusableKeyException("has a damaged private key", "copy the file again", e);
@@ -103,7 +103,7 @@ final class PrivateKeys {
                 .map(PemBlock::contents);
         byte[] curve = Stream.concat(inKey, beside)
                 .findFirst()
-                .orElseThrow(() -> new UnusableKeyException("has a key without a named curve", SAME_KEY_ANEW, null));
+                .orElseThrow(() -> new UnusableKeyException("has a key without a named curve", CONVERT_ADVICE, null));
         return Der.of(Der.SEQUENCE, ELLIPTIC, curve).contents();
     }
 

@@ -53,14 +53,14 @@ class AccessPolicyTest {
         for (String topic : List.of("orders.dlq", "orders.dlq.dlq")) {
             assertThat(of("eve", "admin").decide(Operation.CONSUME, Resource.topic(topic)))
                     .isEqualTo(new Decision(false, Optional.of(denied)));
-            assertThat(of("eve", "admin").allowSight(Kind.TOPIC, topic)).isFalse();
+            assertThat(of("eve", "admin").isVisible(Kind.TOPIC, topic)).isFalse();
         }
 
         put(true, Subject.user("eve"), "consume topic:orders.dlq");
 
         Permissions eve = of("eve", "admin");
         assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, "orders.dlq")).isTrue();
-        assertThat(eve.allowSight(Kind.TOPIC, "orders.dlq")).isTrue();
+        assertThat(eve.isVisible(Kind.TOPIC, "orders.dlq")).isTrue();
         assertThat(eve.allow(Operation.DELETE, Kind.TOPIC, "orders.dlq")).isFalse();
         assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, "orders")).isFalse();
         assertThat(eve.allow(Operation.CONSUME, Kind.TOPIC, ".dlq".repeat(100_000)))
@@ -108,10 +108,10 @@ class AccessPolicyTest {
     void whoeverMayDoSomethingMaySeeIt() {
         put(true, Subject.user("alice"), "publish topic:orders");
         assertThat(of("alice").allow(Operation.DESCRIBE, Kind.TOPIC, "orders")).isFalse();
-        assertThat(of("alice").allowSight(Kind.TOPIC, "orders")).isTrue();
-        assertThat(of("alice").allowSight(Kind.TOPIC, "other")).isFalse();
+        assertThat(of("alice").isVisible(Kind.TOPIC, "orders")).isTrue();
+        assertThat(of("alice").isVisible(Kind.TOPIC, "other")).isFalse();
         put(false, Subject.user("alice"), "describe topic:orders");
-        assertThat(of("alice").allowSight(Kind.TOPIC, "orders")).isFalse();
+        assertThat(of("alice").isVisible(Kind.TOPIC, "orders")).isFalse();
     }
 
     @Test

@@ -73,7 +73,7 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     /** Sets the listener that the broker uses from its next start. */
-    BrokerFixture toldTo(BrokerListener newListener) {
+    BrokerFixture withListener(BrokerListener newListener) {
         listener = newListener;
         return this;
     }

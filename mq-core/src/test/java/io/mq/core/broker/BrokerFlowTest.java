@@ -251,19 +251,19 @@ class BrokerFlowTest {
     }
 
     @Test
-    void figuresCountWhatGoesThrough() {
+    void countersCountWhatGoesThrough() {
         fixture.create("orders", 1);
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         fixture.join("g", "c", "orders", subscriber);
         fixture.publish("orders", "x");
         await().until(() -> subscriber.payloads().size() == 1);
-        TopicFigures figures = fixture.broker()
+        TopicCounters counters = fixture.broker()
                 .status()
-                .figures()
+                .counters()
                 .of(fixture.broker().topics().describe("orders").topic());
-        assertThat(figures.publishedMessages()).isEqualTo(1);
-        assertThat(figures.publishedBytes()).isPositive();
-        await().untilAsserted(() -> assertThat(figures.deliveredMessages()).isEqualTo(1));
-        await().untilAsserted(() -> assertThat(figures.publishedPerSecond()).isPositive());
+        assertThat(counters.publishedMessages()).isEqualTo(1);
+        assertThat(counters.publishedBytes()).isPositive();
+        await().untilAsserted(() -> assertThat(counters.deliveredMessages()).isEqualTo(1));
+        await().untilAsserted(() -> assertThat(counters.publishedPerSecond()).isPositive());
     }
 }

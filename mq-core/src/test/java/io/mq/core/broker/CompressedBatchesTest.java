@@ -121,7 +121,7 @@ class CompressedBatchesTest {
     }
 
     @Test
-    void declaredSizeAboveTheLimitIsRefusedBeforeAnythingIsRestored() {
+    void declaredSizeAboveTheLimitIsRefusedBeforeAnythingIsDecompressed() {
         int max = fixture.config().limits().batchBytesMax();
         RecordBatch bomb = sound(Compression.ZSTD, "0".repeat(max));
         assertRefused("validated", bomb, "batch.uncompressed_size: at most " + max);

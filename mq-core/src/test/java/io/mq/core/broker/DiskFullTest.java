@@ -31,7 +31,7 @@ class DiskFullTest {
     private static final int AFTER_FULL = 12;
 
     /** A shard and the messages that it has acknowledged. */
-    private static final class Life {
+    private static final class ShardRun {
 
         private final SimulatedDisk disk = new SimulatedDisk();
         private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
@@ -41,7 +41,7 @@ class DiskFullTest {
         private long committed;
         private int refused;
 
-        Life() {
+        ShardRun() {
             topic = fixture.data()
                     .journal()
                     .submit(new CreateTopicCommand(
@@ -118,10 +118,10 @@ class DiskFullTest {
 
     private static Set<Long> sizesOnTheWay() throws IOException {
         Set<Long> sizes = new TreeSet<>();
-        Life life = new Life();
-        life.disk.setHook((operation, path) -> sizes.add(life.usedBytes()));
-        life.run();
-        life.fixture.close();
+        ShardRun shardRun = new ShardRun();
+        shardRun.disk.setHook((operation, path) -> sizes.add(shardRun.usedBytes()));
+        shardRun.run();
+        shardRun.fixture.close();
         return sizes;
     }
 
@@ -134,23 +134,23 @@ class DiskFullTest {
         assertThat(sizes).hasSizeGreaterThan(MESSAGES);
         for (long size : sizes) {
             String when = "disk full at %d bytes".formatted(size);
-            Life life = new Life();
-            life.disk.setCapacity(size);
-            life.run();
-            stalls += life.fixture.data().state().isStalled() ? 1 : 0;
-            refusals += life.refused;
-            assertThat(life.fixture.data().journal().isHealthy()).as(when).isTrue();
-            life.commitAll();
-            life.assertFoundAfter(Survival.NOTHING, when + ", then a power cut");
-            life.disk.setCapacity(Long.MAX_VALUE);
-            life.publish(MESSAGES);
-            life.commitAll();
-            life.assertComplete(life.fixture, when + ", then room again");
-            assertThat(life.fixture.data().checkpoint()).as(when).isTrue();
-            life.publish(MESSAGES + 1);
-            life.commitAll();
-            life.assertFoundAfter(Survival.NOTHING, when + ", then room again, then a power cut");
-            life.fixture.close();
+            ShardRun shardRun = new ShardRun();
+            shardRun.disk.setCapacity(size);
+            shardRun.run();
+            stalls += shardRun.fixture.data().state().isStalled() ? 1 : 0;
+            refusals += shardRun.refused;
+            assertThat(shardRun.fixture.data().journal().isHealthy()).as(when).isTrue();
+            shardRun.commitAll();
+            shardRun.assertFoundAfter(Survival.NOTHING, when + ", then a power cut");
+            shardRun.disk.setCapacity(Long.MAX_VALUE);
+            shardRun.publish(MESSAGES);
+            shardRun.commitAll();
+            shardRun.assertComplete(shardRun.fixture, when + ", then room again");
+            assertThat(shardRun.fixture.data().checkpoint()).as(when).isTrue();
+            shardRun.publish(MESSAGES + 1);
+            shardRun.commitAll();
+            shardRun.assertFoundAfter(Survival.NOTHING, when + ", then room again, then a power cut");
+            shardRun.fixture.close();
         }
         assertThat(stalls).as("times when messages waited for their segment").isGreaterThan(10);
         assertThat(refusals).as("refused commands").isGreaterThan(100);
@@ -159,34 +159,34 @@ class DiskFullTest {
     @Test
     void noRoomForAnotherFileLosesNothingAcknowledgedAndEndsByItself() throws IOException {
         for (int n = 1; n <= 20; n++) {
-            Life life = new Life();
+            ShardRun shardRun = new ShardRun();
             int[] creations = {n};
-            life.disk.setHook((operation, path) -> {
+            shardRun.disk.setHook((operation, path) -> {
                 if (operation == Operation.CREATE && --creations[0] <= 0) {
                     throw new DiskFullException(path, new IOException("No space left on device"));
                 }
             });
-            life.run();
+            shardRun.run();
             String when = "no room from creation %d on".formatted(n);
-            life.assertFoundAfter(Survival.NOTHING, when);
-            life.disk.setHook((operation, path) -> {});
-            life.publish(MESSAGES);
-            life.commitAll();
-            life.assertComplete(life.fixture, when);
-            life.fixture.close();
+            shardRun.assertFoundAfter(Survival.NOTHING, when);
+            shardRun.disk.setHook((operation, path) -> {});
+            shardRun.publish(MESSAGES);
+            shardRun.commitAll();
+            shardRun.assertComplete(shardRun.fixture, when);
+            shardRun.fixture.close();
         }
     }
 
     @Test
     void commitsGoOnWhileMessagesWaitForTheirSegment() throws IOException {
-        Life life = new Life();
-        life.publish(0);
-        life.disk.setCapacity(life.usedBytes());
-        life.publish(1);
-        assertThat(life.fixture.data().state().isStalled()).isTrue();
-        life.commitAll();
-        assertThat(life.refused).isZero();
-        assertThat(life.committed).isEqualTo(2);
-        life.fixture.close();
+        ShardRun shardRun = new ShardRun();
+        shardRun.publish(0);
+        shardRun.disk.setCapacity(shardRun.usedBytes());
+        shardRun.publish(1);
+        assertThat(shardRun.fixture.data().state().isStalled()).isTrue();
+        shardRun.commitAll();
+        assertThat(shardRun.refused).isZero();
+        assertThat(shardRun.committed).isEqualTo(2);
+        shardRun.fixture.close();
     }
 }

@@ -153,7 +153,7 @@ class EncryptionTest {
                 .join();
 
         for (int start = 0; start < 2; start++) {
-            assertThat(stored()).hasSize(3).allMatch(RecordBatch::isSealed);
+            assertThat(stored()).hasSize(3).allMatch(RecordBatch::isEncrypted);
             assertThat(fixture.fetch(TOPIC, 0, 3))
                     .hasSize(40)
                     .startsWith(MARKER + 3)
@@ -282,7 +282,7 @@ class EncryptionTest {
         publish(batch(Compression.NONE, 0, 3));
         fixture.set(SETTING, KEY).restart();
         publish(batch(Compression.LZ4, 3, 2));
-        assertThat(stored()).extracting(RecordBatch::isSealed).containsExactly(false, true);
+        assertThat(stored()).extracting(RecordBatch::isEncrypted).containsExactly(false, true);
         assertThat(fixture.fetch(TOPIC, 0, 0)).hasSize(5).endsWith(MARKER + 4);
         assertThat(fetched(0).remaining())
                 .isEqualTo(batch(Compression.NONE, 0, 3).sizeInBytes());
@@ -316,7 +316,7 @@ class EncryptionTest {
     }
 
     @Test
-    void dataOfAnOlderVersionAreSealedFromTheStartOn() throws Exception {
+    void dataOfAnOlderVersionAreEncryptedFromTheStartOn() throws Exception {
         fixture.set(SETTING, "").start();
         fixture.create(TOPIC, 1);
         fixture.close();
@@ -326,7 +326,7 @@ class EncryptionTest {
         fixture.replace(new StateImage(saved.applied(), saved.nextTopicId(), tables));
         fixture.set(SETTING, KEY).start();
         fixture.publish(TOPIC, MARKER);
-        assertThat(stored()).allMatch(RecordBatch::isSealed);
+        assertThat(stored()).allMatch(RecordBatch::isEncrypted);
     }
 
     @Test
@@ -379,7 +379,7 @@ class EncryptionTest {
     }
 
     @Test
-    void formerMasterKeyIsNotNeededWhenAllKeysAreWrappedAnew() throws Exception {
+    void formerMasterKeyIsNotNeededWhenAllKeysAreRewrapped() throws Exception {
         fixture.start();
         fixture.create(TOPIC, 1);
         fixture.publish(TOPIC, "a");
@@ -394,7 +394,7 @@ class EncryptionTest {
     }
 
     @Test
-    void batchThatWasMovedIsTold() throws Exception {
+    void batchThatWasMovedIsDetected() throws Exception {
         fixture.start();
         fixture.broker().topics().create(TOPIC, 2, TopicConfig.DEFAULTS).join();
         fixture.publish(TOPIC, 0, "first");

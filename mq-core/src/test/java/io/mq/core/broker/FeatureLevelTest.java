@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.ClusterDescription;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.state.FeatureLevel;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
@@ -41,54 +41,54 @@ class FeatureLevelTest {
     @Test
     void newNodeBeginsWithTheNewestAndKeepsIt() throws IOException {
         fixture.start();
-        assertThat(described().featureLevel()).isEqualTo(Levels.NEWEST);
+        assertThat(described().featureLevel()).isEqualTo(FeatureLevels.NEWEST);
 
         fixture.restart();
 
-        assertThat(described().featureLevel()).isEqualTo(Levels.NEWEST);
+        assertThat(described().featureLevel()).isEqualTo(FeatureLevels.NEWEST);
     }
 
     @Test
     void dataOfAnOlderVersionStaysReadableForItUntilTheUpgradeIsEnded() throws IOException {
         startWithDataOfTheFirstLevel();
-        assertThat(described().featureLevel()).isEqualTo(Levels.FIRST);
-        assertThat(described().featureLevelKnown()).isEqualTo(Levels.NEWEST);
+        assertThat(described().featureLevel()).isEqualTo(FeatureLevels.FIRST);
+        assertThat(described().featureLevelKnown()).isEqualTo(FeatureLevels.NEWEST);
 
-        assertThat(fixture.broker().cluster().upgrade().join().featureLevel()).isEqualTo(Levels.NEWEST);
+        assertThat(fixture.broker().cluster().upgrade().join().featureLevel()).isEqualTo(FeatureLevels.NEWEST);
 
         fixture.restart();
-        assertThat(described().featureLevel()).isEqualTo(Levels.NEWEST);
+        assertThat(described().featureLevel()).isEqualTo(FeatureLevels.NEWEST);
     }
 
     @Test
     void upgradeEndsByItselfAfterItsDelay() throws IOException {
         fixture.set("mq.upgrade-delay", "0s");
         startWithDataOfTheFirstLevel();
-        await().until(() -> described().featureLevel() == Levels.NEWEST);
+        await().until(() -> described().featureLevel() == FeatureLevels.NEWEST);
     }
 
     @Test
     void masterKeyEndsAnUpgradeFromAVersionWithoutEncryptionAtOnce() throws IOException {
-        storeDataOfLevel(Levels.FIRST);
+        storeDataOfLevel(FeatureLevels.FIRST);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();
 
-        await().until(() -> described().featureLevel() == Levels.NEWEST);
+        await().until(() -> described().featureLevel() == FeatureLevels.NEWEST);
     }
 
     @Test
     @Tag("slow")
     void masterKeyKeepsTheWayBackToAVersionWithEncryption() throws IOException {
-        storeDataOfLevel(Levels.PAYLOADS);
+        storeDataOfLevel(FeatureLevels.PAYLOADS);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();
 
         // The level is checked once a second.
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> described().featureLevel() == Levels.PAYLOADS);
+                .until(() -> described().featureLevel() == FeatureLevels.PAYLOADS);
     }
 
     private void startWithDataOfTheFirstLevel() throws IOException {
-        storeDataOfLevel(Levels.FIRST);
+        storeDataOfLevel(FeatureLevels.FIRST);
         fixture.start();
     }
 
@@ -99,7 +99,7 @@ class FeatureLevelTest {
         StateImage saved = fixture.store().load();
         Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(saved.tables());
         tables.remove(FeatureLevel.NUMBERS);
-        if (level > Levels.FIRST) {
+        if (level > FeatureLevels.FIRST) {
             tables.put(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, level));
         }
         fixture.replace(new StateImage(saved.applied(), saved.nextTopicId(), tables));

@@ -75,7 +75,7 @@ class FetchTest {
         for (int i = 0; i < 3; i++) {
             fixture.publish("t", "x".repeat(200_000));
         }
-        Reader reader = fixture.broker().reader();
+        MessageFetcher reader = fixture.broker().reader();
 
         assertThat(reader.fetch("t", 0, 0, 10, 1 << 20, LONG, bytes -> bytes < 600_000)
                         .join()

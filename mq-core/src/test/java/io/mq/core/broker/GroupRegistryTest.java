@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.DeleteGroupCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.message.GroupRecord;
@@ -36,9 +36,9 @@ class GroupRegistryTest {
     }
 
     /** Propagates the catalog's groups, and returns the names of the groups that each shard then has. */
-    private List<List<String>> spread() {
+    private List<List<String>> propagate() {
         shards.passBarriers().join();
-        registry.spread();
+        registry.propagate();
         shards.passBarriers().join();
         return shards.all().stream()
                 .map(shard -> shard.state()
@@ -53,7 +53,7 @@ class GroupRegistryTest {
     @Test
     void allShardsHaveARecordUntilItsGroupIsDeletedOrLeftWithoutOffsets() {
         for (Shard shard : shards.all()) {
-            shard.journal().submit(new RaiseLevelCommand(Levels.NEWEST)).join();
+            shard.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
             shard.journal().submit(new PutTopicCommand(TOPIC)).join();
         }
         registry.register("empty");
@@ -62,14 +62,14 @@ class GroupRegistryTest {
                 .journal()
                 .submit(new CommitOffsetCommand("reading", TOPIC.partition(1), 0, "", ShardDataFixture.NOW))
                 .join();
-        assertThat(spread()).containsOnly(List.of("empty", "reading"));
+        assertThat(propagate()).containsOnly(List.of("empty", "reading"));
 
         registry.sweep();
-        assertThat(spread()).containsOnly(List.of("empty", "reading"));
+        assertThat(propagate()).containsOnly(List.of("empty", "reading"));
         registry.sweep();
-        assertThat(spread()).containsOnly(List.of("reading"));
+        assertThat(propagate()).containsOnly(List.of("reading"));
 
         catalog.data().journal().submit(new DeleteGroupCommand("reading")).join();
-        assertThat(spread()).containsOnly(List.of());
+        assertThat(propagate()).containsOnly(List.of());
     }
 }

@@ -279,7 +279,7 @@ class GroupStartTest {
         }
 
         @Override
-        public void roundForced(int commands, int bytes, long placedBytes, long forceNanos) {
+        public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {
             released.join();
         }
 
@@ -295,7 +295,7 @@ class GroupStartTest {
 
     @Test
     void groupThatIsJustCommittingDoesNotMakeRoom() throws IOException {
-        fixture.set("mq.limits.groups-max", "1").toldTo(journal).restart();
+        fixture.set("mq.limits.groups-max", "1").withListener(journal).restart();
         fixture.create("t", 1);
         fixture.publish("t", "m");
         leave(join("a", StartPosition.EARLIEST, new RecordingSubscriber(0)));
@@ -311,7 +311,7 @@ class GroupStartTest {
 
     @Test
     void groupsThatCameAtOnceForTheSameRoomMakeRoomLater() throws IOException {
-        fixture.set("mq.limits.groups-max", "3").toldTo(journal).restart();
+        fixture.set("mq.limits.groups-max", "3").withListener(journal).restart();
         fixture.create("t", 1);
         joinAndLeave("g1", "g2", "g3");
         journal.hold();

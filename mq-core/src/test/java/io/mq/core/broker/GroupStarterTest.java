@@ -7,7 +7,7 @@ import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.SliceOpener;
+import io.mq.core.delivery.SliceDecryptor;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
@@ -54,7 +54,7 @@ class GroupStarterTest {
                     System::nanoTime,
                     BrokerListener.NONE,
                     unread -> {},
-                    new SliceOpener(id -> {
+                    new SliceDecryptor(id -> {
                         throw new AssertionError("nothing is sealed");
                     }),
                     new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),

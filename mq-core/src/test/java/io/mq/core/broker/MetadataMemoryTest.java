@@ -149,7 +149,7 @@ class MetadataMemoryTest {
         assertRefused(
                 Share.METADATA,
                 () -> broker.batchPublisher()
-                        .start(new ProducerOpening("t", 7, OptionalInt.empty(), OptionalInt.empty()))
+                        .start(new ProducerOpenRequest("t", 7, OptionalInt.empty(), OptionalInt.empty()))
                         .join());
         fixture.create("another", 1);
     }

@@ -29,7 +29,7 @@ class PowerCutTest {
     }
 
     @Test
-    void atEveryOperationOfAnyLifeLeavesExactlyWhatWasAcknowledged() {
+    void atEveryOperationOfAnyWorkloadLeavesExactlyWhatWasAcknowledged() {
         Seeds.forEach(
                 4, random -> cutAtEveryOperation(Survival.SOME, new SimulatedDisk(), random.nextLong(), RECORDS / 5));
     }

@@ -63,7 +63,7 @@ class ProducerOpenerTest {
         other.close();
     }
 
-    private static AdoptProducerCommand life(int epoch) {
+    private static AdoptProducerCommand epochCommand(int epoch) {
         return new AdoptProducerCommand(PRODUCER, epoch, TOPIC.id(), ShardDataFixture.NOW);
     }
 
@@ -71,12 +71,12 @@ class ProducerOpenerTest {
         return shard.data().state().producers().find(PRODUCER).orElseThrow().epoch();
     }
 
-    private static ProducerOpening only(int shard) {
-        return new ProducerOpening("t", PRODUCER, OptionalInt.empty(), OptionalInt.of(shard));
+    private static ProducerOpenRequest only(int shard) {
+        return new ProducerOpenRequest("t", PRODUCER, OptionalInt.empty(), OptionalInt.of(shard));
     }
 
-    private static ProducerOpening after(int epoch) {
-        return new ProducerOpening("t", PRODUCER, OptionalInt.of(epoch), OptionalInt.empty());
+    private static ProducerOpenRequest after(int epoch) {
+        return new ProducerOpenRequest("t", PRODUCER, OptionalInt.of(epoch), OptionalInt.empty());
     }
 
     private static void assertFenced(CompletableFuture<Opened> opening) {
@@ -89,11 +89,11 @@ class ProducerOpenerTest {
     }
 
     private Opened open() {
-        return opener.open(TOPIC, ProducerOpening.of("t", PRODUCER)).join();
+        return opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER)).join();
     }
 
     @Test
-    void eachLifeIsKnownInAllShards() {
+    void eachEpochIsKnownInAllShards() {
         assertThat(open().epoch()).isEqualTo(1);
         assertThat(open().epoch()).isEqualTo(2);
         assertThat(epochIn(catalog)).isEqualTo(2);
@@ -101,7 +101,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void lifeForOneShardBeginsThereAndInTheCatalogAlone() {
+    void epochForOneShardBeginsThereAndInTheCatalogAlone() {
         assertThat(opener.open(TOPIC, only(0)).join().epoch()).isEqualTo(1);
         assertThat(other.data().state().producers().find(PRODUCER)).isEmpty();
         assertThat(opener.open(TOPIC, only(1)).join().epoch()).isEqualTo(2);
@@ -114,7 +114,7 @@ class ProducerOpenerTest {
 
     @Test
     void producerThatTheCatalogHasForgottenGoesOnWhereItWas() {
-        other.data().journal().submit(life(9)).join();
+        other.data().journal().submit(epochCommand(9)).join();
         assertThat(open().epoch()).isEqualTo(10);
         assertThat(epochIn(catalog)).isEqualTo(10);
         assertThat(epochIn(other)).isEqualTo(10);
@@ -122,12 +122,12 @@ class ProducerOpenerTest {
 
     /** On a lagging node, a newer epoch looks like one that the catalog has expired. */
     @Test
-    void lifeThatThisNodeHasYetToHearOfIsNotEnded() {
-        other.data().journal().submit(life(9)).join();
+    void epochThatThisNodeHasYetToHearOfIsNotEnded() {
+        other.data().journal().submit(epochCommand(9)).join();
         barriers.hold();
-        CompletableFuture<Opened> opening = opener.open(TOPIC, ProducerOpening.of("t", PRODUCER));
+        CompletableFuture<Opened> opening = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
         barriers.awaitHeld();
-        catalog.data().journal().submit(life(9)).join();
+        catalog.data().journal().submit(epochCommand(9)).join();
         barriers.release();
         assertFenced(opening);
         assertThat(epochIn(catalog)).isEqualTo(9);
@@ -136,9 +136,9 @@ class ProducerOpenerTest {
 
     /** This happens when a client abandons a stream and its next stream opens faster. */
     @Test
-    void lifeThatBeginsSlowlyDoesNotEndTheNextOne() {
+    void epochThatBeginsSlowlyDoesNotEndTheNextOne() {
         way.hold();
-        CompletableFuture<Opened> slow = opener.open(TOPIC, ProducerOpening.of("t", PRODUCER));
+        CompletableFuture<Opened> slow = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
         way.awaitHeld();
         Opened next = open();
         way.release();
@@ -150,7 +150,7 @@ class ProducerOpenerTest {
 
     /** This happens when an open request that the client has abandoned arrives late through another node. */
     @Test
-    void lifeThatIsToFollowAnEarlierOneDoesNotBegin() {
+    void epochThatIsToFollowAnEarlierOneDoesNotBegin() {
         assertThat(opener.open(TOPIC, after(0)).join().epoch()).isEqualTo(1);
         assertFenced(opener.open(TOPIC, after(0)));
         assertThat(epochIn(other)).isEqualTo(1);
@@ -160,16 +160,16 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void lifeFollowsOneThatTheCatalogHasForgotten() {
-        other.data().journal().submit(life(9)).join();
+    void epochFollowsOneThatTheCatalogHasForgotten() {
+        other.data().journal().submit(epochCommand(9)).join();
         assertThat(opener.open(TOPIC, after(9)).join().epoch()).isEqualTo(10);
         assertFenced(opener.open(TOPIC, after(8)));
         assertThat(epochIn(other)).isEqualTo(10);
     }
 
     @Test
-    void lifeThatIsToFollowAnEarlierOneDoesNotBeginWhereOnlyAnotherShardKnowsTheLaterOne() {
-        other.data().journal().submit(life(9)).join();
+    void epochThatIsToFollowAnEarlierOneDoesNotBeginWhereOnlyAnotherShardKnowsTheLaterOne() {
+        other.data().journal().submit(epochCommand(9)).join();
         assertFenced(opener.open(TOPIC, after(5)));
         assertThat(epochIn(other)).isEqualTo(9);
     }

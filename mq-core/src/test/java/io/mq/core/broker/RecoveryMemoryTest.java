@@ -13,10 +13,10 @@ import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -63,7 +63,7 @@ class RecoveryMemoryTest {
             disk, Thread::new, Runnable::run, System::nanoTime, new Random(1), new Keyring(List.of(), new Random(1)));
     private Topic topic;
 
-    private void settleAll(Verb verb, boolean isCheckpointed) throws IOException {
+    private void settleAll(SettlementAction verb, boolean isCheckpointed) throws IOException {
         try (ShardData shard = open(Long.MAX_VALUE)) {
             topic = submit(shard, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH))
                     .topic();
@@ -73,7 +73,7 @@ class RecoveryMemoryTest {
                     LongStream.range(0, MESSAGES)
                             .mapToObj(i -> new Arrival(i, 0, 1, 0, 0))
                             .toList());
-            Want want = new Want(new Lease(1, 1, "w", 1_000), MESSAGES, 1 << 20, 0, true, false);
+            LeaseDemand want = new LeaseDemand(new Lease(1, 1, "w", 1_000), MESSAGES, 1 << 20, 0, true, false);
             for (int i = 0; i < GROUPS; i++) {
                 QueueId queue = new QueueId("g" + i, topic.partition(0));
                 submit(shard, new CommitOffsetCommand(queue.group(), queue.partition(), 0, "", Instant.EPOCH));
@@ -86,7 +86,7 @@ class RecoveryMemoryTest {
                                 RetryPolicy.DEFAULTS,
                                 LongStream.range(0, MESSAGES)
                                         .mapToObj(offset ->
-                                                new Verdict(offset, 1, verb, Optional.empty(), "x".repeat(200)))
+                                                new MessageSettlement(offset, 1, verb, Optional.empty(), "x".repeat(200)))
                                         .toList()));
             }
             if (isCheckpointed) {
@@ -113,7 +113,7 @@ class RecoveryMemoryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void stateThatDoesNotFitIsRefusedAndOpensWholeWithTheHeapThatIsNamed(boolean isCheckpointed) throws IOException {
-        settleAll(Verb.NACK, isCheckpointed);
+        settleAll(SettlementAction.NACK, isCheckpointed);
 
         StartupException refusal = catchThrowableOfType(StartupException.class, () -> open(SMALL_HEAP));
 
@@ -128,17 +128,17 @@ class RecoveryMemoryTest {
                                 .orElseThrow()
                                 .list(Status.DELAYED, 0, MESSAGES))
                         .hasSize(MESSAGES)
-                        .allMatch(item -> item.notes().reason().length() == 200);
+                        .allMatch(item -> item.attributes().reason().length() == 200);
             }
         }
     }
 
     @Test
     void raftLogStopsBeforeTheStateOutgrowsTheHeap() throws IOException {
-        settleAll(Verb.NACK, true);
+        settleAll(SettlementAction.NACK, true);
         try (ShardData shard = open(Long.MAX_VALUE)) {
             StateMachine guarded = new RecoveryMemory(SMALL_HEAP).guard(shard.state());
-            Verdict nack = new Verdict(0, 1, Verb.NACK, Optional.empty(), "more");
+            MessageSettlement nack = new MessageSettlement(0, 1, SettlementAction.NACK, Optional.empty(), "more");
             SettleCommand next =
                     new SettleCommand(new QueueId("g0", topic.partition(0)), 0, RetryPolicy.DEFAULTS, List.of(nack));
 
@@ -150,7 +150,7 @@ class RecoveryMemoryTest {
 
     @Test
     void longJournalOfSettledMessagesNeedsNoLargerHeap() throws IOException {
-        settleAll(Verb.ACK, false);
+        settleAll(SettlementAction.ACK, false);
 
         try (ShardData shard = open(SMALL_HEAP)) {
             assertThat(shard.recovery().commands()).isGreaterThanOrEqualTo(3L * GROUPS);

@@ -7,7 +7,7 @@ import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.checkpoint.IncomingSnapshot;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.SnapshotTransfer;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.file.CorruptFileException;
@@ -210,7 +210,7 @@ class ReplicatedShardTest {
             leader.fixture
                     .data()
                     .journal()
-                    .submit(new RaiseLevelCommand(Levels.NEWEST))
+                    .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
                     .join();
             for (int step = 1; step <= STEPS; step++) {
                 workload.run(leader.fixture, step * RECORDS_EACH_STEP);

@@ -16,7 +16,7 @@ import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -167,7 +167,7 @@ class ShardConsistencyTest {
 
     @Test
     void unknownSideLogIsKeptWithoutWatermarks() throws IOException {
-        run(true, new ScheduleCommand(PARTITION.side(Lane.MINUTE), 1, ShardDataFixture.batch("later")));
+        run(true, new ScheduleCommand(PARTITION.side(SideLogKind.MINUTE), 1, ShardDataFixture.batch("later")));
         putBackOldJournal();
         deleteWatermarks();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.BarrierCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.UseMasterKeyCommand;
@@ -35,12 +35,12 @@ class ShardDataTest {
         try (ShardDataFixture shard = ShardDataFixture.open(disk, new InMemoryCheckpointStore(ofTheFirstLevel))) {
             shard.data()
                     .journal()
-                    .submit(new RaiseLevelCommand(Levels.PAYLOADS - 1))
+                    .submit(new RaiseLevelCommand(FeatureLevels.PAYLOADS - 1))
                     .join();
             assertThat(shard.data().mayKeepPayloadsApart()).isFalse();
             shard.data()
                     .journal()
-                    .submit(new RaiseLevelCommand(Levels.PAYLOADS))
+                    .submit(new RaiseLevelCommand(FeatureLevels.PAYLOADS))
                     .join();
             assertThat(shard.data().mayKeepPayloadsApart()).isTrue();
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
@@ -69,11 +69,11 @@ class StorableCommandsTest {
         assertThat(new PutAccessEntryCommand(user("ada", 850), Expected.ANYTHING)
                         .type()
                         .level())
-                .isLessThan(Levels.RELEASE_0_4);
+                .isLessThan(FeatureLevels.RELEASE_0_4);
         assertThat(new PutAccessEntryCommand(user("ada", 900), Expected.ANYTHING)
                         .type()
                         .level())
-                .isEqualTo(Levels.RELEASE_0_4);
+                .isEqualTo(FeatureLevels.RELEASE_0_4);
     }
 
     @Test

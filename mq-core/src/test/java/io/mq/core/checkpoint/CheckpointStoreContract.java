@@ -23,7 +23,7 @@ import io.mq.core.state.ProducerState;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TableDelta;
-import io.mq.core.state.Timetables;
+import io.mq.core.state.DelayIndexes;
 import io.mq.core.state.TopicKeys;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
@@ -271,7 +271,7 @@ public abstract class CheckpointStoreContract {
                 .with(Catalog.LIFETIMES, Map.of(1, new Lifetime(Optional.of(Duration.ZERO), Optional.of(true))))
                 .with(Backlogs.PAGES, Map.of(new PageKey("g", new PartitionId(1, 2), -1), ByteBuffer.allocate(200_000)))
                 .with(
-                        Timetables.PAGES,
+                        DelayIndexes.PAGES,
                         Map.of(new PageKey("", new PartitionId(1, -2), 1L << 40), ByteBuffer.allocate(1)));
 
         store.replace(image);

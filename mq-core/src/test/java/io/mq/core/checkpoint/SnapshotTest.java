@@ -12,7 +12,7 @@ import io.mq.core.broker.ShardDataFixture;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.ScheduleCommand;
@@ -21,11 +21,11 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.Timetable;
+import io.mq.core.state.DelayIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -132,11 +132,11 @@ class SnapshotTest {
 
     @Test
     void scheduledMessagesGoWithIt() throws IOException {
-        PartitionId side = topic.partition(0).side(Lane.DAY);
+        PartitionId side = topic.partition(0).side(SideLogKind.DAY);
         sender.fixture
                 .data()
                 .journal()
-                .submit(new RaiseLevelCommand(Levels.NEWEST))
+                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
                 .join();
         sender.fixture
                 .data()
@@ -151,7 +151,7 @@ class SnapshotTest {
         }
 
         assertThat(payloads(receiver.fixture.log(side))).containsExactly("tomorrow");
-        assertThat(receiver.fixture.data().state().timetables().all().map(Timetable::waiting))
+        assertThat(receiver.fixture.data().state().delayIndexes().all().map(DelayIndex::waiting))
                 .containsExactly(1L);
     }
 

@@ -174,7 +174,7 @@ class CommandCodecTest {
                         new QueueId("g", PARTITION),
                         64,
                         RetryPolicy.DEFAULTS,
-                        List.of(new SettleCommand.Verdict(3, -1, SettleCommand.Verb.SKIP))),
+                        List.of(new SettleCommand.MessageSettlement(3, -1, SettleCommand.SettlementAction.SKIP))),
                 "34 0267 0e04 8001 0a d00f c0cf24 00 a001 02 06 01 14 00 00");
         assertBytes(new RaiseLevelCommand(2), "13 02000000");
         assertBytes(

@@ -348,7 +348,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void topicThatIsDeletedEndsItsMembersAndARecreatedOneStartsAnew() {
+    void topicThatIsDeletedEndsItsMembersAndARecreatedOneStartsOver() {
         Member a = new Member("a");
         publishToAll("m");
         fixture.commit("g", topic, 0, 1);
@@ -363,7 +363,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void memberWhoseTopicIsDeletedWhileItJoinsIsToldAndNotKept() {
+    void memberWhoseTopicIsDeletedWhileItJoinsIsNotifiedAndNotKept() {
         fixture.whileJoining(() -> {
             fixture.delete(topic);
             executor.runAll();

@@ -94,7 +94,7 @@ final class DeliveryFixture {
                     }
                 },
                 readFailures::add,
-                new SliceOpener(id -> {
+                new SliceDecryptor(id -> {
                     throw new AssertionError("nothing is sealed");
                 }),
                 new MemoryAccount(Share.BATCH_CACHE, 9 << 20));
@@ -209,7 +209,7 @@ final class DeliveryFixture {
     /**
      * Simulates another node that still acts as the coordinator of all groups, and is not notified of state changes.
      */
-    Subscriptions formerHome() {
+    Subscriptions formerCoordinator() {
         return new Subscriptions(
                 new StateView(List.of(state)),
                 context,

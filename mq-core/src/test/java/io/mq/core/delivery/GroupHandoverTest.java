@@ -24,18 +24,18 @@ class GroupHandoverTest {
     private static final int STEPS = 400;
 
     /** One randomized scenario for a group. */
-    private static final class Life {
+    private static final class GroupScenario {
 
         private final Random random;
         private final ManualExecutor executor = new ManualExecutor();
         private final DeliveryFixture fixture = new DeliveryFixture(executor);
         private final List<Member> members = new ArrayList<>();
-        private final Map<Integer, Tenure> tenures = new HashMap<>();
+        private final Map<Integer, Tenure> ownerships = new HashMap<>();
         private final Map<Integer, Long> committed = new HashMap<>();
         private final Map<String, Integer> deliveries = new HashMap<>();
         private Topic topic;
 
-        Life(Random random) {
+        GroupScenario(Random random) {
             this.random = random;
             this.topic = fixture.create("t", 1 + random.nextInt(5));
         }
@@ -61,16 +61,16 @@ class GroupHandoverTest {
                 int partition = delivery.partition();
                 long offset = delivery.offset();
                 long committedNow = committed.getOrDefault(partition, 0L);
-                Tenure tenure = tenures.get(partition);
-                if (tenure != null && tenure.owner == this && offset == tenure.lastOffset + 1) {
-                    assertThat(offset).isGreaterThan(tenure.lastOffset);
+                Tenure assignment = ownerships.get(partition);
+                if (assignment != null && assignment.owner == this && offset == assignment.lastOffset + 1) {
+                    assertThat(offset).isGreaterThan(assignment.lastOffset);
                 } else {
-                    long earliest = tenure == null ? 0 : tenure.committedAtLast;
+                    long earliest = assignment == null ? 0 : assignment.committedAtLast;
                     assertThat(offset)
                             .as("first offset of a new owner of partition %d", partition)
                             .isBetween(earliest, committedNow);
                 }
-                tenures.put(partition, new Tenure(this, offset, committedNow));
+                ownerships.put(partition, new Tenure(this, offset, committedNow));
                 assertThat(delivery.attempt())
                         .as("attempt")
                         .isEqualTo(deliveries.merge(partition + ":" + offset, 1, Integer::sum));
@@ -130,12 +130,12 @@ class GroupHandoverTest {
 
         private void commit() {
             int partition = random.nextInt(topic.partitions());
-            Tenure tenure = tenures.get(partition);
-            if (tenure == null) {
+            Tenure assignment = ownerships.get(partition);
+            if (assignment == null) {
                 return;
             }
             long present = committed.getOrDefault(partition, 0L);
-            long offset = present + random.nextInt((int) Math.max(1, tenure.lastOffset + 2 - present));
+            long offset = present + random.nextInt((int) Math.max(1, assignment.lastOffset + 2 - present));
             committed.put(partition, offset);
             fixture.commit("g", topic, partition, offset);
         }
@@ -159,18 +159,18 @@ class GroupHandoverTest {
     @Test
     void partitionNeverHasTwoOwnersAndNothingUncommittedIsLeftOut() {
         Seeds.forEach(150, random -> {
-            Life life = new Life(random);
-            life.run();
-            for (int partition = 0; partition < life.topic.partitions(); partition++) {
+            GroupScenario scenario = new GroupScenario(random);
+            scenario.run();
+            for (int partition = 0; partition < scenario.topic.partitions(); partition++) {
                 int number = partition;
-                long end = life.fixture.log(life.topic, partition).end();
-                assertThat(IntStream.range(0, (int) end).filter(o -> !life.deliveries.containsKey(number + ":" + o)))
+                long end = scenario.fixture.log(scenario.topic, partition).end();
+                assertThat(IntStream.range(0, (int) end).filter(o -> !scenario.deliveries.containsKey(number + ":" + o)))
                         .as("offsets of partition %d that nobody was sent", partition)
                         .isEmpty();
             }
-            assertThat(life.fixture.subscriptions().count()).isEqualTo(1);
-            assertThat(life.fixture.subscriptions().members("g").get(0).positions())
-                    .hasSize(life.topic.partitions());
+            assertThat(scenario.fixture.subscriptions().count()).isEqualTo(1);
+            assertThat(scenario.fixture.subscriptions().members("g").get(0).positions())
+                    .hasSize(scenario.topic.partitions());
         });
     }
 }

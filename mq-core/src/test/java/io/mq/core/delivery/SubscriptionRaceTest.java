@@ -218,12 +218,12 @@ class SubscriptionRaceTest {
     }
 
     @Test
-    void readerOfATopicThatIsDeletedMeanwhileIsRefusedOrTold() {
+    void readerOfATopicThatIsDeletedMeanwhileIsRefusedOrNotified() {
         subscribeDuringADeletion(DeliveryFixture::read);
     }
 
     @Test
-    void memberInATopicThatIsDeletedMeanwhileIsRefusedOrToldAndNotKept() {
+    void memberInATopicThatIsDeletedMeanwhileIsRefusedOrNotifiedAndNotKept() {
         subscribeDuringADeletion((fixture, topic, subscriber) -> fixture.join("g", "c", topic, subscriber));
     }
 

@@ -148,7 +148,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void messageIsNeverDeliveredBeforeItsTimeAsFarAsFiguresTell() {
+    void messageIsNeverDeliveredBeforeItsTimeAsFarAsMetricsTell() {
         publish("a");
         fixture.turnClock(Duration.ofHours(-1));
         read(subscriber);
@@ -261,7 +261,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void readerWhoseTopicIsDeletedWhileItSubscribesIsTold() {
+    void readerWhoseTopicIsDeletedWhileItSubscribesIsNotified() {
         AtomicReference<Runnable> deletion = new AtomicReference<>(() -> {});
         DeliveryFixture other = new DeliveryFixture(task -> {
             deletion.getAndSet(() -> {}).run();

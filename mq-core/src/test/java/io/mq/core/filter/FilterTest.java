@@ -122,7 +122,7 @@ class FilterTest {
                 "a LIKE 'b' ESCAPE '' | 19 | one character",
                 "a = 9223372036854775808 | 5 | 64-bit"
             })
-    void errorsAreToldWithTheirPlace(String filter, String position, String words) {
+    void errorsAreReportedWithTheirPosition(String filter, String position, String words) {
         assertThatThrownBy(() -> Filter.parse(filter))
                 .hasMessageContaining(words)
                 .isInstanceOfSatisfying(BrokerException.class, e -> {

@@ -35,13 +35,13 @@ class FileJournalTest {
 
     private static final Path DIRECTORY = Path.of("/journal");
     private static final int FILE_BYTES = 16 << 10;
-    private static final int ROUND_BYTES_MAX = 2 << 10;
-    private static final JournalConfig CONFIG = new JournalConfig(FILE_BYTES, ROUND_BYTES_MAX, 1 << 20, 1 << 10);
+    private static final int GROUP_COMMIT_BYTES_MAX = 2 << 10;
+    private static final JournalConfig CONFIG = new JournalConfig(FILE_BYTES, GROUP_COMMIT_BYTES_MAX, 1 << 20, 1 << 10);
 
     private final SimulatedDisk simulated = new SimulatedDisk();
     private final GatedDisk disk =
             new GatedDisk(simulated, path -> path.toString().endsWith(".journal"));
-    private final Queue<Round> rounds = new ConcurrentLinkedQueue<>();
+    private final Queue<Round> groupCommits = new ConcurrentLinkedQueue<>();
 
     private record Round(int commands, int bytes) {}
 
@@ -52,7 +52,7 @@ class FileJournalTest {
                 DIRECTORY,
                 1,
                 machine,
-                (commands, bytes, placedBytes, nanos) -> rounds.add(new Round(commands, bytes)),
+                (commands, bytes, placedBytes, nanos) -> groupCommits.add(new Round(commands, bytes)),
                 Thread::new,
                 Runnable::run,
                 new Random(1),
@@ -81,7 +81,7 @@ class FileJournalTest {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             submitBehindOne(journal, commands(50)).forEach(CompletableFuture::join);
         }
-        assertThat(rounds).extracting(Round::commands).containsExactly(1, 50);
+        assertThat(groupCommits).extracting(Round::commands).containsExactly(1, 50);
     }
 
     @Test
@@ -95,7 +95,7 @@ class FileJournalTest {
     }
 
     @Test
-    void roundCarriesNoMoreBytesThanConfigured() throws IOException {
+    void groupCommitCarriesNoMoreBytesThanConfigured() throws IOException {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             List<Command<Boolean>> large = Stream.generate(() -> command("x".repeat(500)))
                     .limit(40)
@@ -103,17 +103,17 @@ class FileJournalTest {
                     .toList();
             submitBehindOne(journal, large).forEach(CompletableFuture::join);
         }
-        assertThat(rounds).hasSize(1 + 40 / 3 + 1).allMatch(round -> round.bytes <= ROUND_BYTES_MAX);
+        assertThat(groupCommits).hasSize(1 + 40 / 3 + 1).allMatch(groupCommit -> groupCommit.bytes <= GROUP_COMMIT_BYTES_MAX);
     }
 
     @Test
-    void commandLargerThanARoundGetsOneOfItsOwn() throws IOException {
-        String large = "x".repeat(3 * ROUND_BYTES_MAX);
+    void commandLargerThanAGroupCommitGetsOneOfItsOwn() throws IOException {
+        String large = "x".repeat(3 * GROUP_COMMIT_BYTES_MAX);
         try (FileJournal journal = open(new RecordingStateMachine())) {
             submitBehindOne(journal, List.of(command("a"), command(large), command("b")))
                     .forEach(CompletableFuture::join);
         }
-        assertThat(rounds).extracting(Round::commands).containsExactly(1, 1, 1, 1);
+        assertThat(groupCommits).extracting(Round::commands).containsExactly(1, 1, 1, 1);
         assertThat(recoverable()).containsExactly("first", "a", large, "b");
     }
 
@@ -244,7 +244,7 @@ class FileJournalTest {
     }
 
     @Test
-    void configMustHoldTwoRoundsInAFileAndOneInTheQueue() {
+    void configMustHoldTwoGroupCommitsInAFileAndOneInTheQueue() {
         assertThat(catchThrowable(() -> new JournalConfig(100, 51, 1000, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must hold two group commits");

@@ -96,7 +96,7 @@ class JournalDamageTest {
      */
     @Test
     @Tag("slow")
-    void flippedBitAnywhereIsRefusedOrCostsAtMostTheLastRound() throws IOException {
+    void flippedBitAnywhereIsRefusedOrCostsAtMostTheLastGroupCommit() throws IOException {
         Place last = block(1);
         List<String> all = trace.commands();
         int refusals = 0;

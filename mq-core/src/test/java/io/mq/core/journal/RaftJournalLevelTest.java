@@ -5,7 +5,7 @@ import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.Reason;
 import java.io.IOException;
@@ -31,11 +31,11 @@ class RaftJournalLevelTest {
         try (RaftJournal journal =
                 RaftJournal.open(CONFIG, LogPosition.START, machine, JournalListener.NONE, this::join, Thread::new)) {
             log.lead();
-            machine.setFeatureLevel(Levels.FIRST);
+            machine.setFeatureLevel(FeatureLevels.FIRST);
             assertThat(refusal(journal.submit(large)).reason()).isEqualTo(Reason.UPGRADE_UNFINISHED);
             assertThat(journal.submit(command("small"))).succeedsWithin(SOON);
 
-            machine.setFeatureLevel(Levels.LEVELS);
+            machine.setFeatureLevel(FeatureLevels.LEVELS);
             assertThat(journal.submit(large)).succeedsWithin(SOON);
         }
     }

@@ -2,7 +2,7 @@ package io.mq.core.journal;
 
 import io.mq.core.command.Command;
 import io.mq.core.command.DeleteGroupCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -26,7 +26,7 @@ public final class RecordingStateMachine implements StateMachine {
     private final List<Long> indexes = new ArrayList<>();
 
     private volatile boolean isApplying;
-    private volatile int featureLevel = Levels.NEWEST;
+    private volatile int featureLevel = FeatureLevels.NEWEST;
 
     public static DeleteGroupCommand command(String text) {
         return new DeleteGroupCommand(text);

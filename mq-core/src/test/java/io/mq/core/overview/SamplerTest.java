@@ -8,7 +8,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Gauges.GroupReading;
 import io.mq.core.overview.Gauges.PartitionReading;
 import io.mq.core.overview.Gauges.TopicReading;
-import io.mq.core.overview.Timeline.Figure;
+import io.mq.core.overview.Timeline.TimelineMetric;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +96,7 @@ class SamplerTest {
     }
 
     private List<Double> published() {
-        return sampler.timeline().ofTopics(List.of(TOPIC)).values().get(Figure.PUBLISHED_PER_SECOND);
+        return sampler.timeline().ofTopics(List.of(TOPIC)).values().get(TimelineMetric.PUBLISHED_PER_SECOND);
     }
 
     @Test
@@ -131,7 +131,7 @@ class SamplerTest {
     }
 
     @Test
-    void membersAndProblemsComeFromTheHomeOfAGroup() {
+    void membersAndProblemsComeFromTheCoordinatorOfAGroup() {
         setLag("g", 0, 0);
         NodeReport report = new NodeReport(
                 Map.of(),

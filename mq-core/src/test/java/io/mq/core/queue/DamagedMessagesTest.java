@@ -116,13 +116,13 @@ class DamagedMessagesTest extends QueueFixture {
 
         queues().join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), OptionalInt.of(1), new Worker() {
                     @Override
-                    public int room() {
+                    public int availableCredit() {
                         return 1;
                     }
 
                     @Override
-                    public void take(Parcel parcel) {
-                        var unused = parcel.open()
+                    public void take(LeasedBatch leasedBatch) {
+                        var unused = leasedBatch.open()
                                 .whenComplete((messages, failure) -> received.addAll(
                                         failure == null ? texts(messages) : List.of(failure.toString())));
                     }
@@ -266,8 +266,8 @@ class DamagedMessagesTest extends QueueFixture {
         List<Record> overOnePage = Collections.nCopies(1025, record("m"));
         publish(new Due.After(Duration.ofSeconds(1)), overOnePage);
         await().until(() -> queues().state()
-                .timetables()
-                .allMatch(timetable -> timetable.full(1).isEmpty()));
+                .delayIndexes()
+                .allMatch(delayIndex -> delayIndex.full(1).isEmpty()));
         flip(TOPIC, "0.1", content -> content.length() - 1);
 
         fixture.passTime(Duration.ofSeconds(1));

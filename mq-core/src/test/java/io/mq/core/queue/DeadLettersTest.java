@@ -12,7 +12,7 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Settlement.Action;
@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DeadLettersTest extends QueueFixture {
-    private static final String LETTERS = TOPIC + ".dlq";
+    private static final String DEAD_LETTERS = TOPIC + ".dlq";
 
     private Listing dead(String search, int size, String token) {
         return queues().operations()
@@ -45,14 +45,14 @@ class DeadLettersTest extends QueueFixture {
         settle(receive(1), Action.REJECT);
         fixture.passTime(Duration.ofHours(1));
 
-        Record letter = fixture.broker()
+        Record deadLetter = fixture.broker()
                 .reader()
-                .fetch(LETTERS, 0, 0, 9, 1 << 20, Duration.ZERO)
+                .fetch(DEAD_LETTERS, 0, 0, 9, 1 << 20, Duration.ZERO)
                 .join()
                 .messages()
                 .get(0)
                 .record();
-        assertThat(letter.headers())
+        assertThat(deadLetter.headers())
                 .extracting(header -> header.name() + "=" + header.value())
                 .containsExactly(
                         "h=v",
@@ -102,7 +102,7 @@ class DeadLettersTest extends QueueFixture {
                 .contains("wrong");
         redrive(RedriveRequest.Action.START);
         assertThat(texts(receive(1))).containsExactly("right");
-        assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("wrong");
+        assertThat(fixture.fetch(DEAD_LETTERS, 0, 0)).containsExactly("wrong");
     }
 
     private void edit(String payload) {
@@ -123,7 +123,7 @@ class DeadLettersTest extends QueueFixture {
 
     private SegmentLog kept() {
         StateView state = queues().state();
-        return state.log(state.requireTopic(TOPIC).partition(0).side(Lane.KEPT)).orElseThrow();
+        return state.log(state.requireTopic(TOPIC).partition(0).side(SideLogKind.KEPT)).orElseThrow();
     }
 
     private void outliveRetention() {
@@ -163,14 +163,14 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void originalOutlastsASecondDeathAndItsFirstLetter() {
+    void originalOutlastsASecondDeathAndItsFirstDeadLetter() {
         publish(record("wrong"));
         settle(receive(1), Action.REJECT);
         edit("no better");
         redrive(RedriveRequest.Action.START);
         settle(receive(1), Action.PARK);
         outliveRetention();
-        await().until(() -> logStart(LETTERS) == 1);
+        await().until(() -> logStart(DEAD_LETTERS) == 1);
 
         redrive(RedriveRequest.Action.START);
         settle(receive(1), Action.REJECT);
@@ -179,7 +179,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void editedDeadMessageGoesWithItsLetter() {
+    void editedDeadMessageGoesWithItsDeadLetter() {
         publish(record("wrong"));
         settle(receive(1), Action.REJECT);
         edit("right");
@@ -187,11 +187,11 @@ class DeadLettersTest extends QueueFixture {
         fixture.passTime(Duration.ofDays(8));
 
         awaitCount(DeliveryState.DEAD, 0);
-        await().until(() -> logStart(LETTERS) == 1 && kept().start() == kept().end());
+        await().until(() -> logStart(DEAD_LETTERS) == 1 && kept().start() == kept().end());
     }
 
     @Test
-    void letterThatIsRedrivenBetweenItsSelectionAndItsDiscardStays() {
+    void deadLetterThatIsRedrivenBetweenItsSelectionAndItsDiscardStays() {
         publish(record("healthy"));
         settle(receive(1), Action.REJECT);
         List<MessagePlace> selected = List.of(new MessagePlace(0, 0));
@@ -263,7 +263,7 @@ class DeadLettersTest extends QueueFixture {
         }
         await().until(() -> {
             settle(receive(18), Action.REJECT);
-            return figures().count(DeliveryState.DEAD) == 18;
+            return statistics().count(DeliveryState.DEAD) == 18;
         });
 
         assertThat(redriveAll(2).redriven()).isBetween(1L, 3L);
@@ -292,10 +292,10 @@ class DeadLettersTest extends QueueFixture {
                 .join();
 
         fixture.passTime(Duration.ofDays(8));
-        await().until(() -> logStart(TOPIC) == 2 && logStart(LETTERS) == 2);
+        await().until(() -> logStart(TOPIC) == 2 && logStart(DEAD_LETTERS) == 2);
 
         assertThat(receive(5)).extracting(leased -> leased.message().record()).containsExactly(record("again"));
-        assertThat(figures().count(DeliveryState.DEAD)).isZero();
+        assertThat(statistics().count(DeliveryState.DEAD)).isZero();
         assertThat(explain(1).text()).contains("no longer retained");
     }
 
@@ -304,24 +304,24 @@ class DeadLettersTest extends QueueFixture {
         publish(record("a"), record("b"));
         settle(receive(1), Action.REJECT);
 
-        fixture.broker().topics().delete(LETTERS).join();
+        fixture.broker().topics().delete(DEAD_LETTERS).join();
         settle(receive(1), Action.REJECT);
 
-        assertThat(figures().count(DeliveryState.DEAD)).isOne();
-        assertThat(fixture.fetch(LETTERS, 0, 0)).containsExactly("b");
+        assertThat(statistics().count(DeliveryState.DEAD)).isOne();
+        assertThat(fixture.fetch(DEAD_LETTERS, 0, 0)).containsExactly("b");
     }
 
     @Test
     void deadLetterTopicThatLiesElsewhereGetsAPartitionInEachShardOfItsTopic() {
         for (int partitions = 1; partitions < 8; partitions++) {
             Topic origin = new Topic(1, TOPIC, partitions, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3);
-            Topic letters = new Topic(2, LETTERS, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3).mirroring(origin);
+            Topic deadLetters = new Topic(2, DEAD_LETTERS, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3).mirroring(origin);
 
-            assertThat(letters.shardOf(0)).isEqualTo(2);
-            assertThat(letters.mirroring(origin)).isEqualTo(letters);
+            assertThat(deadLetters.shardOf(0)).isEqualTo(2);
+            assertThat(deadLetters.mirroring(origin)).isEqualTo(deadLetters);
             assertThat(IntStream.range(0, partitions))
-                    .allMatch(i -> letters.shardOf(
-                                    letters.counterpart(origin, i).orElseThrow().partition())
+                    .allMatch(i -> deadLetters.shardOf(
+                                    deadLetters.counterpart(origin, i).orElseThrow().partition())
                             == origin.shardOf(i));
         }
     }

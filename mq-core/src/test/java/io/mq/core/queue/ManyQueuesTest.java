@@ -93,7 +93,7 @@ class ManyQueuesTest extends QueueFixture {
         beginAllGroups();
         publishToEachPartition();
 
-        assertThat(queues().figures("g0").get(0).pausedPartitions()).isEqualTo(PARTITIONS);
+        assertThat(queues().statistics("g0").get(0).pausedPartitions()).isEqualTo(PARTITIONS);
         assertThat(fixture.broker().groups().describe("g0").problems())
                 .hasSize(16)
                 .endsWith("25 more partitions of topic 'wide' are paused");

@@ -93,7 +93,7 @@ abstract class QueueFixture {
 
     List<LeasedMessage> receive(String topic, String group, int max) {
         return queues().receive(new WorkRequest(topic, group, "w", "test", Optional.empty()), max, Duration.ZERO)
-                .thenCompose(Parcel::open)
+                .thenCompose(LeasedBatch::open)
                 .join();
     }
 
@@ -112,13 +112,13 @@ abstract class QueueFixture {
                 .join();
     }
 
-    QueueFigures figures() {
-        return queues().figures(GROUP).get(0);
+    QueueStatistics statistics() {
+        return queues().statistics(GROUP).get(0);
     }
 
     void awaitCount(DeliveryState state, long count) {
         await().untilAsserted(() ->
-                assertThat(figures().count(state)).as("%s", figures()).isEqualTo(count));
+                assertThat(statistics().count(state)).as("%s", statistics()).isEqualTo(count));
     }
 
     Explanation explain(long offset) {

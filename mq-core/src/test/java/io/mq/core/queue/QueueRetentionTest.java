@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests which messages queues keep when retention runs, the disk is full or their dead letters are deleted. */
 @Tag("slow")
 class QueueRetentionTest extends QueueFixture {
-    private static final String LETTERS = TOPIC + ".dlq";
+    private static final String DEAD_LETTERS = TOPIC + ".dlq";
     private static final Duration BEYOND_RETENTION = Duration.ofDays(8);
 
     private void keepUnsettled() {
@@ -68,11 +68,11 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     /** Makes retention delete all of the topic's messages, but none of its dead letters. */
-    private void leaveOnlyTheLetters() {
+    private void leaveOnlyDeadLetters() {
         fixture.broker()
                 .topics()
                 .alter(
-                        LETTERS,
+                        DEAD_LETTERS,
                         0,
                         new TopicConfig(
                                 Optional.of(TopicConfig.FOREVER),
@@ -139,15 +139,15 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void redrivenMessagesSurviveTheDeletionOfTheirLettersEvenOnAFullDisk() throws IOException {
+    void redrivenMessagesSurviveTheDeletionOfTheirDeadLettersEvenOnAFullDisk() throws IOException {
         publish(record("parked"), record("ready"));
         settle(receive(2), Action.REJECT);
-        leaveOnlyTheLetters();
+        leaveOnlyDeadLetters();
         redrive(RedriveRequest.Action.START);
         settle(receive(1), Action.PARK);
         fixture.set("mq.storage.free-bytes-min", "1024GiB").restart();
 
-        fixture.broker().topics().delete(LETTERS).join();
+        fixture.broker().topics().delete(DEAD_LETTERS).join();
 
         fixture.restart();
         queues().operations()
@@ -157,14 +157,14 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void lettersStayWhileARedriveNeedsThem() {
+    void deadLettersStayWhileARedriveNeedsThem() {
         publish(3, i -> record("m" + i));
         settle(receive(3), Action.REJECT);
         queues().operations()
                 .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1))
                 .join();
 
-        assertRefused(fixture.broker().topics().delete(LETTERS), Reason.REDRIVE_UNFINISHED);
+        assertRefused(fixture.broker().topics().delete(DEAD_LETTERS), Reason.REDRIVE_UNFINISHED);
         passRetention();
 
         // Advance in steps, because a redrive does not catch up on a clock jump during which it did not run.
@@ -179,17 +179,17 @@ class QueueRetentionTest extends QueueFixture {
     void parkedMessageWhoseRecordIsGoneDoesNotStopRetention() throws IOException {
         publish(record("lost"));
         settle(receive(1), Action.REJECT);
-        leaveOnlyTheLetters();
+        leaveOnlyDeadLetters();
         redrive(RedriveRequest.Action.START);
         settle(receive(1), Action.PARK);
-        fixture.deleteWithoutPreparation(LETTERS);
+        fixture.deleteWithoutPreparation(DEAD_LETTERS);
         fixture.restart();
 
         publish(record("unread"));
         fixture.passTime(BEYOND_RETENTION);
 
         await().until(() -> logStart(TOPIC) == 2);
-        assertThat(figures().count(DeliveryState.PARKED)).isZero();
+        assertThat(statistics().count(DeliveryState.PARKED)).isZero();
     }
 
     @Test
@@ -221,19 +221,19 @@ class QueueRetentionTest extends QueueFixture {
     void deadLetterThatDiesAgainIsRedrivenWithItsOwnHeaders() {
         publish(record("k", "pay", new Header("mq.dead.custom", "mine")));
         settle(receive(1), Action.REJECT);
-        createQueue("repair", "mq.dead.group = 'workers'", LETTERS).join();
-        List<LeasedMessage> first = receive(LETTERS, "repair", 1);
-        Record letter = first.get(0).message().record();
+        createQueue("repair", "mq.dead.group = 'workers'", DEAD_LETTERS).join();
+        List<LeasedMessage> first = receive(DEAD_LETTERS, "repair", 1);
+        Record deadLetter = first.get(0).message().record();
 
-        settle(LETTERS, "repair", first, Action.REJECT);
+        settle(DEAD_LETTERS, "repair", first, Action.REJECT);
         queues().operations()
-                .redrive(LETTERS, "repair", RedriveRequest.of(RedriveRequest.Action.START))
+                .redrive(DEAD_LETTERS, "repair", RedriveRequest.of(RedriveRequest.Action.START))
                 .join();
         redrive(RedriveRequest.Action.START);
 
-        assertThat(receive(LETTERS, "repair", 1))
+        assertThat(receive(DEAD_LETTERS, "repair", 1))
                 .extracting(leased -> leased.message().record())
-                .containsExactly(letter);
+                .containsExactly(deadLetter);
         assertThat(receive(1).get(0).message().record().headers())
                 .containsExactly(new Header("mq.dead.custom", "mine"));
     }

@@ -107,12 +107,12 @@ class QueuesTest extends QueueFixture {
     private static Worker idleWorker(CompletableFuture<BrokerException> end) {
         return new Worker() {
             @Override
-            public int room() {
+            public int availableCredit() {
                 return 0;
             }
 
             @Override
-            public void take(Parcel parcel) {}
+            public void take(LeasedBatch leasedBatch) {}
 
             @Override
             public void end(BrokerException reason) {
@@ -128,7 +128,7 @@ class QueuesTest extends QueueFixture {
 
         var calls = IntStream.range(0, 100)
                 .mapToObj(i ->
-                        queues().receive(request, 10, Duration.ofSeconds(30)).thenCompose(Parcel::open))
+                        queues().receive(request, 10, Duration.ofSeconds(30)).thenCompose(LeasedBatch::open))
                 .toList();
 
         assertThat(calls.stream().flatMap(call -> texts(call.join()).stream()))
@@ -151,7 +151,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void brakeLetsSingleTrialsThroughUntilTheySucceed() {
+    void circuitBreakerLetsSingleTrialsThroughUntilTheySucceed() {
         publish(500, i -> record("k" + i, "m"));
         settle(receive(81), Action.REJECT);
 
@@ -171,25 +171,25 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void brakeStopsAPartitionOfFewKeysHoweverWellItWentBefore() throws IOException {
+    void circuitBreakerStopsAPartitionOfFewKeysHoweverWellItWentBefore() throws IOException {
         publish(1000, i -> record("k" + i % 20, "m"));
         IntStream.range(0, 10).forEach(i -> settle(receive(20), Action.ACK));
 
         IntStream.range(0, 5).forEach(i -> settle(receive(20), Action.REJECT));
         fixture.restart();
 
-        assertThat(figures().pauses()).singleElement().asString().contains("circuit breaker");
+        assertThat(statistics().pauses()).singleElement().asString().contains("circuit breaker");
         assertThat(receive(20)).hasSize(1);
     }
 
     @Test
-    void brakeNeedsTenFailedKeys() {
+    void circuitBreakerNeedsTenFailedKeys() {
         publish(20, i -> record("k" + i, "m"));
 
         settle(receive(9), Action.REJECT);
-        assertThat(figures().pauses()).isEmpty();
+        assertThat(statistics().pauses()).isEmpty();
         settle(receive(1), Action.REJECT);
-        assertThat(figures().pauses()).hasSize(1);
+        assertThat(statistics().pauses()).hasSize(1);
     }
 
     @Test
@@ -204,12 +204,12 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void oneKeyThatKeepsFailingDoesNotPullTheBrake() {
+    void oneKeyThatKeepsFailingDoesNotOpenTheCircuitBreaker() {
         publish(100, i -> record("same", "m"));
         IntStream.range(0, 100).forEach(i -> settle(receive(1), Action.REJECT));
 
-        assertThat(figures().count(DeliveryState.DEAD)).isEqualTo(100);
-        assertThat(figures().pauses()).isEmpty();
+        assertThat(statistics().count(DeliveryState.DEAD)).isEqualTo(100);
+        assertThat(statistics().pauses()).isEmpty();
     }
 
     @Test
@@ -221,8 +221,8 @@ class QueuesTest extends QueueFixture {
 
         assertThat(texts(receive(10))).containsExactly("m5");
         await().untilAsserted(() ->
-                assertThat(figures().pauses()).singleElement().asString().contains("are blocked by"));
-        assertThat(figures().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
+                assertThat(statistics().pauses()).singleElement().asString().contains("are blocked by"));
+        assertThat(statistics().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
         assertThat(explain(3).behindOffset()).hasValue(0);
         assertThat(explain(14_999).behindOffset()).hasValue(0);
         queues().operations()
@@ -239,10 +239,10 @@ class QueuesTest extends QueueFixture {
         List<List<LeasedMessage>> held = new ArrayList<>();
 
         await().until(() -> held.add(receive(1000))
-                && figures().stateBytes() >= 256 << 10
-                && !figures().pauses().isEmpty());
+                && statistics().stateBytes() >= 256 << 10
+                && !statistics().pauses().isEmpty());
 
-        assertThat(figures().stateBytes()).isLessThan(512 << 10);
+        assertThat(statistics().stateBytes()).isLessThan(512 << 10);
         assertThat(fixture.broker().status().health().problems())
                 .singleElement()
                 .asString()
@@ -297,7 +297,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void deletedGroupBeginsAnew() throws IOException {
+    void deletedGroupStartsOver() throws IOException {
         publish(record("a"));
         settle(receive(1), Action.PARK);
 
@@ -321,9 +321,9 @@ class QueuesTest extends QueueFixture {
             fixture.restart();
         }
 
-        assertThat(figures().count(DeliveryState.REMOVED)).isEqualTo(3);
+        assertThat(statistics().count(DeliveryState.REMOVED)).isEqualTo(3);
         assertThat(explain(2).state()).isEqualTo(DeliveryState.REMOVED);
-        assertThat(figures().oldestAge()).isEqualTo(Duration.ofDays(16));
+        assertThat(statistics().oldestAge()).isEqualTo(Duration.ofDays(16));
         queues().operations()
                 .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
                 .join();

@@ -34,7 +34,7 @@ class ScheduleTest extends QueueFixture {
 
     @Test
     @Tag("slow")
-    void messagesJoinByDueTimeAndThenAsTheyCameOverPagesLanesAndARestart() throws IOException {
+    void messagesJoinByDueTimeAndThenAsTheyCameOverPagesSideLogsAndARestart() throws IOException {
         Random random = new Random(1);
         List<String> expected = new ArrayList<>();
         for (int batch = 0; batch < 400; batch++) {

@@ -23,13 +23,13 @@ class SharingTest extends QueueFixture {
         final List<Integer> parcels = new CopyOnWriteArrayList<>();
 
         @Override
-        public int room() {
+        public int availableCredit() {
             return PREFETCH;
         }
 
         @Override
-        public void take(Parcel parcel) {
-            parcels.add(parcel.count());
+        public void take(LeasedBatch leasedBatch) {
+            parcels.add(leasedBatch.count());
         }
 
         @Override
@@ -55,7 +55,7 @@ class SharingTest extends QueueFixture {
     }
 
     @Test
-    void backlogThatHasEnoughForAllComesInFullParcels() {
+    void backlogThatHasEnoughForAllComesInFullBatches() {
         List<Holder> workers = join();
 
         publish(2 * WORKERS * PREFETCH, i -> record("m"));

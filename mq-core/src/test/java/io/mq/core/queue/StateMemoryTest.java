@@ -39,7 +39,7 @@ class StateMemoryTest extends QueueFixture {
 
     private List<LeasedMessage> receive(String group, int max) {
         return queues().receive(new WorkRequest(TOPIC, group, "w", "test", Optional.empty()), max, Duration.ZERO)
-                .thenCompose(Parcel::open)
+                .thenCompose(LeasedBatch::open)
                 .join();
     }
 
@@ -69,7 +69,7 @@ class StateMemoryTest extends QueueFixture {
 
     private long stateBytes(List<String> groups) {
         return groups.stream()
-                .mapToLong(group -> queues().figures(group).get(0).stateBytes())
+                .mapToLong(group -> queues().statistics(group).get(0).stateBytes())
                 .sum();
     }
 
@@ -108,7 +108,7 @@ class StateMemoryTest extends QueueFixture {
         // A measurement during a command counts its reasons twice, so wait for one that has seen a later command.
         settle(leased.subList(999, 1_000), Action.ACK);
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
-        await().until(() -> account.used() == figures().stateBytes());
+        await().until(() -> account.used() == statistics().stateBytes());
         settle(GROUP, leased.subList(0, 1), Action.REJECT, StateMemoryTest::longReason);
 
         assertThat(explain(0).reason()).isEqualTo(longReason(leased.get(0).token()));
@@ -116,8 +116,8 @@ class StateMemoryTest extends QueueFixture {
         assertThat(explain(100).reason()).isEmpty();
         fixture.passTime(Duration.ofMinutes(1));
         settle(receive(1_000), Action.ACK);
-        assertThat(figures().count(DeliveryState.DONE)).isEqualTo(999);
-        assertThat(figures().stateBytes()).isLessThan(10_000);
+        assertThat(statistics().count(DeliveryState.DONE)).isEqualTo(999);
+        assertThat(statistics().stateBytes()).isLessThan(10_000);
     }
 
     @Test
@@ -129,11 +129,11 @@ class StateMemoryTest extends QueueFixture {
 
         List<LeasedMessage> first = receive(10);
         assertThat(receive(10)).isEmpty();
-        assertThat(figures().pauses()).singleElement().asString().contains("when its 10 leased messages are settled");
+        assertThat(statistics().pauses()).singleElement().asString().contains("when its 10 leased messages are settled");
         settle(first, Action.ACK);
         await().atMost(MANY_STEPS).until(() -> {
             settle(receive(1_000), Action.ACK);
-            return figures().count(DeliveryState.DONE) == 2_000;
+            return statistics().count(DeliveryState.DONE) == 2_000;
         });
     }
 
@@ -187,13 +187,13 @@ class StateMemoryTest extends QueueFixture {
         assertThat(receive(1)).hasSize(1);
 
         await().atMost(MANY_STEPS)
-                .untilAsserted(() -> assertThat(figures().pauses())
+                .untilAsserted(() -> assertThat(statistics().pauses())
                         .singleElement()
                         .asString()
                         .contains("are blocked by earlier messages with the same key", "settle the leased messages"));
-        assertThat(figures().pausedPartitions()).isOne();
-        assertThat(explain(12_000).text()).contains(figures().pauses().get(0));
+        assertThat(statistics().pausedPartitions()).isOne();
+        assertThat(explain(12_000).text()).contains(statistics().pauses().get(0));
         assertThat(fixture.broker().groups().describe(GROUP).problems())
-                .containsAll(figures().pauses());
+                .containsAll(statistics().pauses());
     }
 }

@@ -103,7 +103,7 @@ class AccessLimitsTest extends SessionFixture {
     @Test
     void idleAccountsAreRemovedAndThoseOfStreamsAreKept() {
         user("idle");
-        user("streaming").lasting(reason -> {});
+        user("streaming").longLived(reason -> {});
 
         for (int period = 0; period < 2; period++) {
             forwarded("admin");
@@ -116,7 +116,7 @@ class AccessLimitsTest extends SessionFixture {
 
     @Test
     void cacheOfCredentialsIsLimitedByTheirRoles() {
-        KnownHeaders cache = new KnownHeaders(new Random(1), () -> 0);
+        VerifiedHeaderCache cache = new VerifiedHeaderCache(new Random(1), () -> 0);
         Identity identity = Identity.ofName("kim", roles(600), Instant.MAX);
 
         IntStream.range(0, 100).forEach(i -> cache.add("Bearer " + i, identity));

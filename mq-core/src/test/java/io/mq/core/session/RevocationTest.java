@@ -10,7 +10,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Parcel;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -110,17 +110,17 @@ class RevocationTest extends SessionFixture {
 
     @Test
     void messagesLeasedToAStreamAreReleasedUnread() {
-        CompletableFuture<Parcel> leased = new CompletableFuture<>();
+        CompletableFuture<LeasedBatch> leased = new CompletableFuture<>();
         bob.queues()
                 .join(work("news"), OptionalInt.of(1), new Worker() {
                     @Override
-                    public int room() {
+                    public int availableCredit() {
                         return leased.isDone() ? 0 : 1;
                     }
 
                     @Override
-                    public void take(Parcel parcel) {
-                        leased.complete(parcel);
+                    public void take(LeasedBatch leasedBatch) {
+                        leased.complete(leasedBatch);
                     }
 
                     @Override

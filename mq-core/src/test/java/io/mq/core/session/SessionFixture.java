@@ -58,7 +58,7 @@ abstract class SessionFixture {
                 fixture.broker(),
                 new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
                 chain -> !chain.isEmpty(),
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 Audit.NONE,
                 new SessionPlatform(() -> now, () -> now.toEpochMilli() * 1_000_000, new Random(1)));
         admin = user("admin", "admin");
@@ -83,7 +83,7 @@ abstract class SessionFixture {
      * node's.
      */
     Session forwarded(String name) {
-        String header = PassedOn.encode(new Identity.Known(name), "192.0.2.1");
+        String header = ForwardedCaller.encode(new Identity.Known(name), "192.0.2.1");
         return sessions.signIn(
                         new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", Optional.of(header)))
                 .join();

@@ -7,7 +7,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
@@ -99,10 +99,10 @@ class SessionsTest {
     }
 
     private Sessions sessions(SignIn mode) {
-        return sessions(mode, OtherUsers.NONE);
+        return sessions(mode, ExternalUsers.NONE);
     }
 
-    private Sessions sessions(SignIn mode, OtherUsers others) {
+    private Sessions sessions(SignIn mode, ExternalUsers others) {
         return new Sessions(
                 fixture.broker(),
                 new SessionConfig(mode, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
@@ -176,7 +176,7 @@ class SessionsTest {
     void signingInIsOptionalWhereThatIsSaid() {
         sessions = sessions(SignIn.OPTIONAL);
         assertThat(nobody(sessions).topics()).hasSize(2);
-        assertThat(sessions.figures().anonymousAddresses()).containsExactly("192.0.2.7");
+        assertThat(sessions.metrics().anonymousAddresses()).containsExactly("192.0.2.7");
         Session alice = signIn(basic("alice", "secret"));
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
@@ -185,7 +185,7 @@ class SessionsTest {
     @Test
     void userMayDoWhatTheRulesSay() {
         Session alice = signIn(basic("alice", "secret"));
-        assertThat(alice.grant().caller().name()).isEqualTo("alice");
+        assertThat(alice.authorizer().caller().name()).isEqualTo("alice");
         assertThat(alice.describeTopic("orders").topic().name()).isEqualTo("orders");
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("missing"));
@@ -219,10 +219,10 @@ class SessionsTest {
     void changeEndsWhatWasAllowedBefore() {
         Session alice = signIn(basic("alice", "secret"));
         List<BrokerException> ends = new ArrayList<>();
-        Session publishing = alice.lasting(ends::add);
-        Session idle = alice.lasting(reason -> ends.add(null));
+        Session publishing = alice.longLived(ends::add);
+        Session idle = alice.longLived(reason -> ends.add(null));
         publishing
-                .grant()
+                .authorizer()
                 .require(io.mq.core.access.Operation.PUBLISH, io.mq.core.access.Resource.Kind.TOPIC, "orders");
         sessions.endLost();
         assertThat(ends).isEmpty();
@@ -255,14 +255,14 @@ class SessionsTest {
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn("Bearer mq_secret"));
 
         now.set(START);
-        assertThat(signIn("Bearer mq_secret").grant().caller().name()).isEqualTo("alice");
+        assertThat(signIn("Bearer mq_secret").authorizer().caller().name()).isEqualTo("alice");
         fixture.broker().accessEntries().delete(token.toEntry().key()).join();
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn("Bearer mq_secret"));
     }
 
     @Test
     @Tag("slow")
-    void whoGuessesIsSlowedDownAndNobodyIsLockedOut() {
+    void passwordGuessingIsThrottledAndNobodyIsLockedOut() {
         for (int i = 0; i < 6; i++) {
             assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
         }
@@ -301,16 +301,16 @@ class SessionsTest {
     void callerStaysTheSameWhereANodePassesACallOn() throws Exception {
         Session alice = signIn(basic("alice", "secret"));
         X509Certificate node = anyCertificate();
-        Credentials passedOn = new Credentials(Optional.empty(), List.of(node), "192.0.2.9", alice.passedOn());
-        Session there = sessions.signIn(passedOn).join();
-        assertThat(there.grant().caller()).isEqualTo(alice.grant().caller());
+        Credentials forwardedCaller = new Credentials(Optional.empty(), List.of(node), "192.0.2.9", alice.forwardedCaller());
+        Session there = sessions.signIn(forwardedCaller).join();
+        assertThat(there.authorizer().caller()).isEqualTo(alice.authorizer().caller());
         assertRefused(Reason.PERMISSION_DENIED, () -> there.deleteTopic("orders"));
         assertThat(events).extracting(Audit.Event::address).containsExactly("192.0.2.1");
 
         Credentials itself = new Credentials(Optional.empty(), List.of(node), "192.0.2.9");
-        assertThat(sessions.signIn(itself).join().grant().caller().isKnown()).isFalse();
+        assertThat(sessions.signIn(itself).join().authorizer().caller().isKnown()).isFalse();
 
-        Credentials pretended = new Credentials(Optional.empty(), List.of(), "192.0.2.9", alice.passedOn());
+        Credentials pretended = new Credentials(Optional.empty(), List.of(), "192.0.2.9", alice.forwardedCaller());
         Session stranger = sessions.signIn(pretended).join();
         assertRefused(Reason.UNAUTHENTICATED, () -> stranger.describeTopic("orders"));
     }
@@ -337,7 +337,7 @@ class SessionsTest {
         assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
     }
 
-    private Session aliceWith(Bound bound, long max) {
+    private Session aliceWith(QuotaLimit bound, long max) {
         Quota quota = new Quota(Subject.user("alice"), Map.of(bound, max));
         fixture.broker().accessEntries().put(quota.toEntry(), Expected.ANYTHING).join();
         return signIn(basic("alice", "secret"));
@@ -350,13 +350,13 @@ class SessionsTest {
 
     @Test
     void publisherWaitsUntilMessagesBeyondTheQuotaAreMadeUpFor() {
-        Session alice = aliceWith(Bound.PUBLISH_MESSAGES, 10);
+        Session alice = aliceWith(QuotaLimit.PUBLISH_MESSAGES, 10);
 
         alice.publishBatch("orders", OptionalInt.of(0), batchOf(30), Optional.empty())
                 .join();
 
         assertThat(Duration.ofNanos(alice.publishPauseNanos())).hasSeconds(2);
-        assertThatThrownBy(alice::requireRoomToPublish)
+        assertThatThrownBy(alice::requirePublishQuota)
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.retryAfter()).contains(Duration.ofSeconds(2)))
                 .hasMessageContaining("quota of 10 messages per second");
@@ -367,7 +367,7 @@ class SessionsTest {
 
     @Test
     void messagesInFetchedBatchesCountAgainstTheQuota() {
-        Session alice = aliceWith(Bound.CONSUME_MESSAGES, 10);
+        Session alice = aliceWith(QuotaLimit.CONSUME_MESSAGES, 10);
         alice.publishBatch("orders", OptionalInt.of(0), batchOf(15), Optional.empty())
                 .join();
         alice.publishBatch("orders", OptionalInt.of(0), batchOf(25), Optional.empty())
@@ -382,7 +382,7 @@ class SessionsTest {
     @Test
     void createdTopicsCountFromTheirRequestUntilTheyAreDeleted() throws Exception {
         allow("all topic:*");
-        Session alice = aliceWith(Bound.TOPICS, 2);
+        Session alice = aliceWith(QuotaLimit.TOPICS, 2);
         assertRefused(Reason.INVALID_FIELD, () -> alice.createTopic("bad", -1, TopicConfig.DEFAULTS));
         var first = alice.createTopic("a", 1, TopicConfig.DEFAULTS);
         var second = alice.createTopic("b", 1, TopicConfig.DEFAULTS);
@@ -405,12 +405,12 @@ class SessionsTest {
 
     @Test
     void connectionsOfNodesDoNotCountForTheUsersWhoseCallsTheyCarry() throws Exception {
-        Session alice = aliceWith(Bound.CONNECTIONS, 1);
-        Credentials passedOn =
-                new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", alice.passedOn());
+        Session alice = aliceWith(QuotaLimit.CONNECTIONS, 1);
+        Credentials forwardedCaller =
+                new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", alice.forwardedCaller());
 
         sessions.admit(
-                new ClientConnection(), passedOn, sessions.signIn(passedOn).join());
+                new ClientConnection(), forwardedCaller, sessions.signIn(forwardedCaller).join());
 
         assertThat(alice.account().connections()).hasValue(0);
     }
@@ -420,7 +420,7 @@ class SessionsTest {
         allow("administer cluster");
         AccessAdministration access = signIn(basic("alice", "secret")).access();
 
-        assertThatThrownBy(() -> access.setQuota(new Quota(Subject.role("r"), Map.of(Bound.CONSUME_MESSAGES, 0L))))
+        assertThatThrownBy(() -> access.setQuota(new Quota(Subject.role("r"), Map.of(QuotaLimit.CONSUME_MESSAGES, 0L))))
                 .hasMessage("consumeMessages must be at least 1, found 0; omit it for no limit");
     }
 
@@ -431,7 +431,7 @@ class SessionsTest {
         var calls = Stream.generate(() -> sessions.signIn(alice)).limit(200).toList();
 
         assertThat(calls)
-                .extracting(call -> call.join().grant().caller().name())
+                .extracting(call -> call.join().authorizer().caller().name())
                 .containsOnly("alice");
     }
 
@@ -442,7 +442,7 @@ class SessionsTest {
                     sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
         }
 
-        assertThat(signIn(basic("alice", "secret")).grant().caller().name()).isEqualTo("alice");
+        assertThat(signIn(basic("alice", "secret")).authorizer().caller().name()).isEqualTo("alice");
     }
 
     private Session aliceWithoutRoles() {
@@ -451,7 +451,7 @@ class SessionsTest {
     }
 
     @Test
-    void figuresHaveOnlyWhatTheCallerMaySee() {
+    void statisticsHaveOnlyWhatTheCallerMaySee() {
         allow("describe group:mine");
         fixture.publish("orders", "m");
         List.of("mine", "theirs")
@@ -473,13 +473,13 @@ class SessionsTest {
     @Test
     void callerIsToldWhatTheyMayDoWithOneNameOrSome() {
         allow("delete topic:%u-*");
-        Grant grant = aliceWithoutRoles().grant();
+        Authorizer authorizer = aliceWithoutRoles().authorizer();
 
-        assertThat(grant.operations(Kind.TOPIC, Optional.empty()))
+        assertThat(authorizer.operations(Kind.TOPIC, Optional.empty()))
                 .containsExactly(Operation.PUBLISH, Operation.DESCRIBE, Operation.DELETE);
-        assertThat(grant.operations(Kind.TOPIC, Optional.of("alice-1")))
+        assertThat(authorizer.operations(Kind.TOPIC, Optional.of("alice-1")))
                 .containsExactly(Operation.DESCRIBE, Operation.DELETE);
-        assertThat(grant.operations(Kind.CLUSTER, Optional.empty())).isEmpty();
+        assertThat(authorizer.operations(Kind.CLUSTER, Optional.empty())).isEmpty();
         assertThat(events).isEmpty();
     }
 
@@ -572,7 +572,7 @@ class SessionsTest {
             List<ThrowingCallable> calls = List.of(
                     () -> alice.commit("g", topic, 0, 0, "").join(),
                     () -> alice.commit("g", topic, 0, 0, "", 1).join(),
-                    () -> alice.commitFed("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.commitFetched("g", topic, 0, 0, "", 1).join(),
                     () -> alice.offsets("g", topic),
                     () -> alice.seekTopic(new SeekRequest("g", topic, OptionalInt.empty(), StartPosition.LATEST, true))
                             .join(),
@@ -639,7 +639,7 @@ class SessionsTest {
         assertThat(altered.roles()).containsExactly("viewer");
         fixture.restart();
         sessions = sessions(SignIn.REQUIRED);
-        assertThat(signIn(basic("alice", "new")).grant().caller().roles()).containsExactly("viewer");
+        assertThat(signIn(basic("alice", "new")).authorizer().caller().roles()).containsExactly("viewer");
     }
 
     @Test
@@ -680,7 +680,7 @@ class SessionsTest {
         String longest = "x".repeat(Passwords.CHARS_MAX);
         administration().createUser("bob", Optional.of(longest), Set.of()).join();
 
-        assertThat(signIn(basic("bob", longest)).grant().caller().name()).isEqualTo("bob");
+        assertThat(signIn(basic("bob", longest)).authorizer().caller().name()).isEqualTo("bob");
         assertThatThrownBy(() -> signIn(basic("bob", longest + "x"))).hasMessageContaining("more than 1000");
     }
 
@@ -692,7 +692,7 @@ class SessionsTest {
         assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a local user with a password");
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
         Session bob = signIn("Bearer bob");
-        assertThat(bob.grant().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
+        assertThat(bob.authorizer().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
 
         put(new User("bob", Optional.of("hash"), Set.of(), ""));
         assertRefused(Reason.UNAUTHENTICATED, bob::topics);
@@ -731,7 +731,7 @@ class SessionsTest {
     }
 
     /** Accepts any token as a user name. User names given with a password are case-insensitive. */
-    private static class TrustingUsers implements OtherUsers {
+    private static class TrustingUsers implements ExternalUsers {
         @Override
         public Optional<Identity> find(String user, char[] password) {
             return Optional.of(verify(user.toLowerCase(Locale.ROOT)).join());

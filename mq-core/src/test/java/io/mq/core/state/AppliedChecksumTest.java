@@ -8,7 +8,7 @@ import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
@@ -28,7 +28,7 @@ class AppliedChecksumTest {
 
     private static StateFixture replica() throws IOException {
         StateFixture replica = StateFixture.create();
-        applyEntry(replica, new RaiseLevelCommand(Levels.RELEASE_0_4), 0);
+        applyEntry(replica, new RaiseLevelCommand(FeatureLevels.RELEASE_0_4), 0);
         return replica;
     }
 
@@ -96,7 +96,7 @@ class AppliedChecksumTest {
         StateFixture replica = StateFixture.create();
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
 
-        applyEntry(replica, new RaiseLevelCommand(Levels.PAYLOADS), 1);
+        applyEntry(replica, new RaiseLevelCommand(FeatureLevels.PAYLOADS), 1);
         replica.checkpoint(store);
 
         assertThat(replica.state().checksum().samples()).isEmpty();

@@ -4,7 +4,7 @@ import io.mq.batch.BatchCipher;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
-import io.mq.batch.SealedBatch;
+import io.mq.batch.EncryptedBatch;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
@@ -71,12 +71,12 @@ final class CommandMix {
     /** A no-op cipher is enough, because the state machine neither encrypts nor decrypts. */
     private static final BatchCipher UNCHANGED = new BatchCipher() {
         @Override
-        public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+        public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
             System.arraycopy(source, from, target, at, length);
         }
 
         @Override
-        public void open(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+        public void decrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
             throw new AssertionError("the state opens nothing");
         }
     };
@@ -84,7 +84,7 @@ final class CommandMix {
     private final Random random;
 
     /** Whether the shard rejects unencrypted batches. */
-    private boolean isSealing;
+    private boolean isEncrypting;
 
     /** An upper bound on the topic ids assigned so far. */
     private int topics = FIRST_TOPICS;
@@ -170,8 +170,8 @@ final class CommandMix {
             return new AddTopicKeyCommand(new TopicKey(1 + id % 2, id, random.nextInt(2), new byte[] {(byte) id}));
         } else if (dice < 49) {
             // Enable encryption late or never, because all later batches must be encrypted.
-            isSealing |= random.nextInt(6) == 0;
-            return isSealing ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BarrierCommand();
+            isEncrypting |= random.nextInt(6) == 0;
+            return isEncrypting ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BarrierCommand();
         } else if (dice < 50) {
             return new ExpireProducersCommand(List.of(1L, 1L + random.nextInt(PRODUCERS)), anyTime());
         } else if (dice < 65) {
@@ -218,13 +218,13 @@ final class CommandMix {
     }
 
     private AppendCommand append(PartitionId partition, RecordBatch batch) {
-        if (random.nextInt(8) != 0 != isSealing) {
+        if (random.nextInt(8) != 0 != isEncrypting) {
             return new AppendCommand(partition, batch);
         }
         // The initial topics have keys with these ids.
         int id = (partition.topicId() - 1) % 2 + 2 * random.nextInt(KEYS / 2);
         return new AppendCommand(
-                partition, SealedBatch.seal(batch, partition.topicId(), partition.partition(), id, UNCHANGED));
+                partition, EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), id, UNCHANGED));
     }
 
     private AppendCommand anyProducersAppend() {

@@ -3,7 +3,7 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.util.Map;
@@ -13,10 +13,10 @@ class FeatureLevelTest {
 
     @Test
     void checkpointOfANewerLevelIsRefused() {
-        StateImage newer = StateImage.EMPTY.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, Levels.NEWEST + 1L));
+        StateImage newer = StateImage.EMPTY.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, FeatureLevels.NEWEST + 1L));
 
         assertThatThrownBy(() -> new FeatureLevel().load(newer))
-                .hasMessageContaining("feature level " + (Levels.NEWEST + 1))
+                .hasMessageContaining("feature level " + (FeatureLevels.NEWEST + 1))
                 .isInstanceOfSatisfying(
                         StartupException.class,
                         e -> assertThat(e.failure()).isEqualTo(StartupFailure.NEWER_DATA_FORMAT));

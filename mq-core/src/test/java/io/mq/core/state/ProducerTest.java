@@ -136,7 +136,7 @@ class ProducerTest {
     }
 
     @Test
-    void newerLifeFencesTheOlderAndGoesOnWithItsSequences() {
+    void newerEpochFencesTheOlderAndGoesOnWithItsSequences() {
         assertThat(open(ID)).isEqualTo(new Opened(1, Map.of()));
         append(0, 3);
         assertThat(open(ID)).isEqualTo(new Opened(2, Map.of(0, 3)));

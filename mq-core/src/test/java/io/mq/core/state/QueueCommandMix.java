@@ -13,19 +13,19 @@ import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UnscheduleCommand.NextDue;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
@@ -46,7 +46,7 @@ public final class QueueCommandMix {
     /** Returns one command of each kind. */
     public static List<Command<?>> of(Random random, QueueId queue, long now) {
         PartitionId partition = queue.partition();
-        PartitionId side = partition.side(Lane.HOUR);
+        PartitionId side = partition.side(SideLogKind.HOUR);
         RecordBatch batch = Records.stamped(0, now, Records.any(random));
         long offset = random.nextInt(4);
         List<Arrival> arrivals = LongStream.range(0, 6)
@@ -64,7 +64,7 @@ public final class QueueCommandMix {
                         now,
                         RETRIES,
                         new Admission(0, 7, arrivals),
-                        List.of(new Want(
+                        List.of(new LeaseDemand(
                                 new Lease(Long.MIN_VALUE, Long.MAX_VALUE, "w", 30_000),
                                 4,
                                 100,
@@ -75,17 +75,17 @@ public final class QueueCommandMix {
                         queue,
                         now,
                         RETRIES,
-                        List.of(new Verdict(
+                        List.of(new MessageSettlement(
                                 offset,
                                 Long.MIN_VALUE,
-                                any(random, Verb.values()),
+                                any(random, SettlementAction.values()),
                                 Optional.of(Duration.ofSeconds(offset)).filter(any -> offset > 0),
                                 "日本"))),
                 new CopyMessagesCommand(
                         queue,
                         any(random, Purpose.values()),
                         List.of(new Source(offset, new Place(partition, offset), 5)),
-                        partition.side(Lane.KEPT),
+                        partition.side(SideLogKind.KEPT),
                         batch),
                 new RedriveCommand(
                         queue,

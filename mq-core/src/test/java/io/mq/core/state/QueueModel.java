@@ -3,12 +3,12 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.command.LeaseCommand.Arrival;
-import io.mq.core.command.LeaseCommand.Want;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
-import io.mq.core.queue.QueueFigures;
+import io.mq.core.queue.QueueStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -64,7 +64,7 @@ final class QueueModel {
     }
 
     boolean isOpen(int offset) {
-        return QueueFigures.UNSETTLED.contains(messages.get(offset).state);
+        return QueueStatistics.UNSETTLED.contains(messages.get(offset).state);
     }
 
     int attempts(int offset) {
@@ -110,7 +110,7 @@ final class QueueModel {
     }
 
     /** Fails if the message is settled, is already leased, or overtakes an earlier message with its key. */
-    void leased(int offset, Want want, long now) {
+    void leased(int offset, LeaseDemand demand, long now) {
         Message message = messages.get(offset);
         assertThat(message.state)
                 .as("what offset %d was when it was leased", offset)
@@ -118,31 +118,31 @@ final class QueueModel {
         for (int other = 0; other < size(); other++) {
             Message sibling = messages.get(other);
             if (sharesKey(offset, other) && (other < offset ? isOpen(other) : sibling.state == DeliveryState.LEASED)) {
-                assertThat(want.takesKeyRuns()
-                                && sibling.leaseId == want.lease().id()
+                assertThat(demand.takesKeyRuns()
+                                && sibling.leaseId == demand.lease().id()
                                 && other < offset)
                         .as("offset %d comes behind %d of its key, in one run", offset, other)
                         .isTrue();
             }
         }
         message.state = DeliveryState.LEASED;
-        message.leaseId = want.lease().id();
-        message.until = now + want.lease().millis();
+        message.leaseId = demand.lease().id();
+        message.until = now + demand.lease().millis();
     }
 
     /** Returns whether the settlement applies. */
-    boolean settle(Verdict verdict, long now) {
-        int offset = (int) verdict.offset();
+    boolean settle(MessageSettlement settlement, long now) {
+        int offset = (int) settlement.offset();
         Message message = messages.get(offset);
-        if (!applies(verdict, message)) {
+        if (!applies(settlement, message)) {
             return false;
         }
-        if (message.state == DeliveryState.LEASED && verdict.verb() != Verb.ACK && verdict.verb() != Verb.RENEW) {
+        if (message.state == DeliveryState.LEASED && settlement.action() != SettlementAction.ACK && settlement.action() != SettlementAction.RENEW) {
             takeBackAfter(offset);
         }
-        message.until = now + verdict.delay().orElseThrow().toMillis();
-        message.leaseId = verdict.verb() == Verb.RENEW ? message.leaseId : 0;
-        switch (verdict.verb()) {
+        message.until = now + settlement.delay().orElseThrow().toMillis();
+        message.leaseId = settlement.action() == SettlementAction.RENEW ? message.leaseId : 0;
+        switch (settlement.action()) {
             case ACK -> message.state = DeliveryState.DONE;
             case RELEASE -> message.state = DeliveryState.READY;
             case NACK -> fail(message, DeliveryState.DELAYED);
@@ -163,16 +163,16 @@ final class QueueModel {
         return true;
     }
 
-    private boolean applies(Verdict verdict, Message message) {
-        return switch (verdict.verb()) {
+    private boolean applies(MessageSettlement settlement, Message message) {
+        return switch (settlement.action()) {
             case FREE -> message.state == DeliveryState.PARKED || message.state == DeliveryState.DELAYED;
             case SKIP ->
                 message.state == DeliveryState.DEAD
-                        || (isOpen((int) verdict.offset()) && message.state != DeliveryState.LEASED);
+                        || (isOpen((int) settlement.offset()) && message.state != DeliveryState.LEASED);
             case DISCARD_DEAD -> message.state == DeliveryState.DEAD;
             case DISCARD_PARKED -> message.state == DeliveryState.PARKED;
-            case ACK -> message.leaseId == verdict.leaseId();
-            default -> message.leaseId == verdict.leaseId() && message.state == DeliveryState.LEASED;
+            case ACK -> message.leaseId == settlement.leaseId();
+            default -> message.leaseId == settlement.leaseId() && message.state == DeliveryState.LEASED;
         };
     }
 

@@ -21,13 +21,13 @@ import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Want;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
@@ -67,20 +67,20 @@ class QueueModelTest {
 
     private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
     private static final PartitionId DEAD_LETTERS = new PartitionId(2, 0);
-    private static final List<Verb> VERBS = List.of(
-            Verb.ACK,
-            Verb.ACK,
-            Verb.ACK,
-            Verb.NACK,
-            Verb.NACK,
-            Verb.RELEASE,
-            Verb.REJECT,
-            Verb.RENEW,
-            Verb.PARK,
-            Verb.FREE,
-            Verb.SKIP,
-            Verb.DISCARD_DEAD,
-            Verb.DISCARD_PARKED);
+    private static final List<SettlementAction> ACTIONS = List.of(
+            SettlementAction.ACK,
+            SettlementAction.ACK,
+            SettlementAction.ACK,
+            SettlementAction.NACK,
+            SettlementAction.NACK,
+            SettlementAction.RELEASE,
+            SettlementAction.REJECT,
+            SettlementAction.RENEW,
+            SettlementAction.PARK,
+            SettlementAction.FREE,
+            SettlementAction.SKIP,
+            SettlementAction.DISCARD_DEAD,
+            SettlementAction.DISCARD_PARKED);
     private static final RecordBatch STORED =
             RecordBatch.of(Collections.nCopies(FIRST + 5 * STEPS, Records.record("")));
 
@@ -110,12 +110,12 @@ class QueueModelTest {
         private final List<Command<?>> log = new ArrayList<>();
         private final List<String> answers = new ArrayList<>();
         private final List<Arrival> published = new ArrayList<>();
-        private final List<Verdict> tokens = new ArrayList<>();
+        private final List<MessageSettlement> tokens = new ArrayList<>();
         private final List<CopyMessagesCommand> burials = new ArrayList<>();
         private Replica leader = new Replica();
         private Replica follower = new Replica();
         private long now = 1_000_000;
-        private int buried;
+        private int deadLettered;
 
         Run(Random random) throws IOException {
             this.random = random;
@@ -155,7 +155,7 @@ class QueueModelTest {
             finishAll();
             assertThat(leader.fixture.state().logs().require(DEAD_LETTERS).end())
                     .as("dead letters")
-                    .isEqualTo(buried);
+                    .isEqualTo(deadLettered);
             follow(follower);
             leader.fixture.checkpoint(leader.store);
             follower.fixture.checkpoint(follower.store);
@@ -199,19 +199,19 @@ class QueueModelTest {
             }
         }
 
-        private List<Verdict> lease(int messagesMax, int held) {
+        private List<MessageSettlement> lease(int messagesMax, int held) {
             // A leader may not have seen the messages that another leader has admitted.
             int from = Math.max(0, model.size() - random.nextInt(3));
             Admission admission = new Admission(
                     FIRST + from, FIRST + published.size(), List.copyOf(published.subList(from, published.size())));
-            Want want = new Want(
+            LeaseDemand demand = new LeaseDemand(
                     new Lease(log.size(), random.nextInt(3), "worker", 50 + random.nextInt(200)),
                     messagesMax,
                     1000,
                     held,
                     true,
                     random.nextBoolean());
-            List<Granted> granted = commit(new LeaseCommand(QUEUE, now, retries, admission, List.of(want)))
+            List<Granted> granted = commit(new LeaseCommand(QUEUE, now, retries, admission, List.of(demand)))
                     .get(0);
 
             published.subList(model.size(), published.size()).forEach(model::admit);
@@ -221,13 +221,13 @@ class QueueModelTest {
                         .doesNotContain(DeliveryState.READY);
             }
             for (Granted each : granted) {
-                model.leased((int) each.offset() - FIRST, want, now);
+                model.leased((int) each.offset() - FIRST, demand, now);
                 assertThat(each.attempt() == 1 || each.attempt() < retries.maxAttempts() || granted.size() == 1)
                         .as("a last attempt comes alone")
                         .isTrue();
             }
-            List<Verdict> acks = granted.stream()
-                    .map(each -> new Verdict(each.offset(), want.lease().id(), Verb.ACK))
+            List<MessageSettlement> acks = granted.stream()
+                    .map(each -> new MessageSettlement(each.offset(), demand.lease().id(), SettlementAction.ACK))
                     .toList();
             tokens.addAll(acks);
             return acks;
@@ -237,39 +237,39 @@ class QueueModelTest {
             if (!tokens.isEmpty()) {
                 settle(
                         any(tokens.subList(random.nextInt(5) == 0 ? 0 : Math.max(0, tokens.size() - 5), tokens.size())),
-                        any(VERBS));
+                        any(ACTIONS));
             }
         }
 
-        private void settle(Verdict token, Verb verb) {
+        private void settle(MessageSettlement token, SettlementAction action) {
             Optional<Duration> delay = Optional.of(Duration.ofMillis(1 + random.nextInt(200)));
             int number = (int) token.offset() - FIRST;
             var answer = commit(new SettleCommand(
                             QUEUE,
                             now,
                             retries,
-                            List.of(new Verdict(token.offset(), token.leaseId(), verb, delay, "why"))))
+                            List.of(new MessageSettlement(token.offset(), token.leaseId(), action, delay, "why"))))
                     .get(0);
 
-            boolean applies = model.settle(new Verdict(number, token.leaseId(), verb, delay, ""), now);
+            boolean applies = model.settle(new MessageSettlement(number, token.leaseId(), action, delay, ""), now);
             assertThat(answer)
-                    .as("%s of %s", verb, token)
+                    .as("%s of %s", action, token)
                     .isEqualTo(applies ? Optional.of(model.state(number)) : Optional.empty());
         }
 
         private void bury() {
-            List<Source> dead = backlog().list(Status.UNBURIED, 0, 3).stream()
+            List<Source> dead = backlog().list(Status.DEAD_LETTER_PENDING, 0, 3).stream()
                     .map(item -> new Source(item.offset(), item.content(), 10))
                     .toList();
             if (!dead.isEmpty()) {
                 burials.add(new CopyMessagesCommand(
                         QUEUE,
-                        Purpose.BURY,
+                        Purpose.DEAD_LETTER,
                         dead,
                         DEAD_LETTERS,
                         RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
                 assertThat(commit(burials.get(burials.size() - 1))).isTrue();
-                buried += dead.size();
+                deadLettered += dead.size();
                 assertThat(commit(any(burials))).as("a burial that comes again").isFalse();
             }
         }
@@ -327,8 +327,8 @@ class QueueModelTest {
             now += 1000;
             lease(0, 1);
             redrive();
-            for (List<Verdict> acks = lease(10, 0); !acks.isEmpty(); acks = lease(10, 0)) {
-                acks.forEach(ack -> settle(ack, Verb.ACK));
+            for (List<MessageSettlement> acks = lease(10, 0); !acks.isEmpty(); acks = lease(10, 0)) {
+                acks.forEach(ack -> settle(ack, SettlementAction.ACK));
             }
             compare();
             assertThat(IntStream.range(0, published.size()).filter(model::isOpen))

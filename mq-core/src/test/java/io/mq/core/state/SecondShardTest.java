@@ -10,7 +10,7 @@ import io.mq.core.command.AppendCommand;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.OpenProducerCommand.Opened;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.command.RaiseLevelCommand;
@@ -108,7 +108,7 @@ class SecondShardTest {
         fixture.close();
         fixture = StateFixture.restore(fixture.disk(), older, 1);
 
-        fixture.apply(new RaiseLevelCommand(Levels.SCALE_OUT));
+        fixture.apply(new RaiseLevelCommand(FeatureLevels.SCALE_OUT));
 
         assertThat(checkpoint(store).rows(Placements.BY_TOPIC)).containsOnly(Map.entry(4, orders.placement()));
         fixture.apply(new DeleteTopicCommand(4));
@@ -126,7 +126,7 @@ class SecondShardTest {
     }
 
     @Test
-    void topicThatTheCatalogHasMadeAnewTakesTheOldOnesPlace() {
+    void topicThatTheCatalogHasRecreatedTakesTheOldOnesPlace() {
         Topic old = put(topic(4, "orders", 4));
         Topic anew = put(topic(8, "orders", 4));
         assertThat(held(old)).isEmpty();
@@ -136,7 +136,7 @@ class SecondShardTest {
 
     /** A late command about the deleted topic must not delete the messages of the recreated topic. */
     @Test
-    void oldNewsOfATopicThatWasMadeAnewChangeNothing() {
+    void lateCommandForARecreatedTopicChangesNothing() {
         Topic anew = put(topic(8, "orders", 4));
         append(anew, 2);
         assertThat(put(topic(4, "orders", 4))).isEqualTo(anew);

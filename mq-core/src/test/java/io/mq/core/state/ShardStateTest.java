@@ -263,7 +263,7 @@ class ShardStateTest {
     }
 
     @Test
-    void deletedGroupIsForgottenAndMayCommitAnew() {
+    void deletedGroupIsForgottenAndMayCommitAgain() {
         Topic topic = create("a");
         fixture.applyAndReveal(append(topic.partition(0), "x"));
         fixture.apply(commit(topic.partition(0), 1));

@@ -183,10 +183,10 @@ public final class StateFixture {
         state.groups()
                 .configured()
                 .forEach(group -> queues.put(group, state.groups().settings(group)));
-        state.timetables()
+        state.delayIndexes()
                 .all()
-                .filter(timetable -> timetable.waiting() > 0)
-                .forEach(timetable -> queues.put(timetable.log(), timetable.due(Long.MAX_VALUE)));
+                .filter(delayIndex -> delayIndex.waiting() > 0)
+                .forEach(delayIndex -> queues.put(delayIndex.log(), delayIndex.due(Long.MAX_VALUE)));
         state.catalog().topics().stream()
                 .flatMap(Topic::logs)
                 .flatMap(log -> state.backlogs().using(log).stream())

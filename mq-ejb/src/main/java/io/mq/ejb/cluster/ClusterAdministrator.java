@@ -2,7 +2,7 @@ package io.mq.ejb.cluster;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.overview.NodeReport;
@@ -79,7 +79,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 .filter(node -> !node.nodeId().equals(self))
                 .toList();
         Map<String, NodeReport> reports = new HashMap<>();
-        Poll.of(current.peers, others, new NodeRequest.AskReport(), PATIENCE, NodeReport::decode)
+        NodePoll.of(current.peers, others, new NodeRequest.AskReport(), PATIENCE, NodeReport::decode)
                 .forEach((node, report) -> reports.put(node.nodeId(), report));
         return reports;
     }
@@ -87,18 +87,18 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> drain(String nodeId) {
         return submit(() -> {
-            ClusterPicture picture = look();
-            requirePresent(picture, nodeId);
-            for (String shard : picture.shards()) {
-                Optional<String> voter = picture.voterOf(shard, nodeId);
-                if (voter.isPresent() && !picture.canAgreeWithout(shard, voter.get(), picture.voterCount(shard))) {
+            ObservedCluster observed = look();
+            requirePresent(observed, nodeId);
+            for (String shard : observed.shards()) {
+                Optional<String> voter = observed.voterOf(shard, nodeId);
+                if (voter.isPresent() && !observed.canAgreeWithout(shard, voter.get(), observed.voterCount(shard))) {
                     throw BrokerException.of(
                             Reason.MAJORITY_AT_RISK,
                             "without node '%s', the cluster would lose its majority: too few of the %d voters are reachable; bring them back first"
-                                    .formatted(nodeId, picture.voterCount(shard)));
+                                    .formatted(nodeId, observed.voterCount(shard)));
                 }
             }
-            if (picture.present().stream()
+            if (observed.present().stream()
                     .filter(node -> !node.nodeId().equals(nodeId))
                     .allMatch(NodeInfo::isDraining)) {
                 throw notReady("all other nodes are draining, so no node could lead; resume one of them first");
@@ -135,18 +135,18 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> remove(String nodeId) {
         return submit(() -> {
-            ClusterPicture picture = look();
-            if (!picture.members().contains(nodeId)) {
-                throw noSuchNode(picture, nodeId);
+            ObservedCluster observed = look();
+            if (!observed.members().contains(nodeId)) {
+                throw noSuchNode(observed, nodeId);
             }
             Map<String, String> replicas = new TreeMap<>();
-            for (String shard : picture.shards()) {
-                picture.replicaOf(shard, nodeId).ifPresent(replica -> replicas.put(shard, replica));
-                picture.voterOf(shard, nodeId)
-                        .ifPresent(voter -> requireMajorityWithout(picture, shard, voter, nodeId));
+            for (String shard : observed.shards()) {
+                observed.replicaOf(shard, nodeId).ifPresent(replica -> replicas.put(shard, replica));
+                observed.voterOf(shard, nodeId)
+                        .ifPresent(voter -> requireMajorityWithout(observed, shard, voter, nodeId));
             }
             replicas.forEach(this::remove);
-            ClusterPicture after = awaitThat(
+            ObservedCluster after = awaitThat(
                     next -> next.shards().containsAll(replicas.keySet())
                             && !next.members().contains(nodeId),
                     "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
@@ -158,9 +158,9 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         });
     }
 
-    private static void requireMajorityWithout(ClusterPicture picture, String shard, String voter, String nodeId) {
-        int left = picture.voterCount(shard) - 1;
-        if (left == 0 || !picture.canAgreeWithout(shard, voter, left)) {
+    private static void requireMajorityWithout(ObservedCluster observed, String shard, String voter, String nodeId) {
+        int left = observed.voterCount(shard) - 1;
+        if (left == 0 || !observed.canAgreeWithout(shard, voter, left)) {
             throw BrokerException.of(
                     Reason.MAJORITY_AT_RISK,
                     "without node '%s', %d voters would be left, and too few of them are reachable to form a majority; add or bring back other nodes first"
@@ -169,46 +169,46 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     }
 
     private void remove(String shard, String replica) {
-        ClusterPicture picture = look();
-        if (leader(picture, shard).peerId().equals(replica)) {
-            handOverFrom(picture, shard, replica);
+        ObservedCluster observed = look();
+        if (leader(observed, shard).peerId().equals(replica)) {
+            handOverFrom(observed, shard, replica);
         }
         ask(leader(look(), shard).nodeId(), new NodeRequest.Remove(shard, replica), AGREEMENT);
     }
 
-    private void handOverFrom(ClusterPicture picture, String shard, String voter) {
+    private void handOverFrom(ObservedCluster observed, String shard, String voter) {
         Set<String> answering =
-                picture.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
-        String next = picture.shard(shard)
+                observed.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        String next = observed.shard(shard)
                 .flatMap(status -> status.nearest(answering))
                 .orElseThrow(() -> notReady("no follower is known to have caught up with the leader"));
-        handOver(picture, shard, next);
+        handOver(observed, shard, next);
         awaitThat(
                 after -> isLed(after, shard, leader -> !leader.peerId().equals(voter)),
                 "leadership has not been transferred yet");
     }
 
-    private void handOver(ClusterPicture picture, String shard, String peerId) {
-        ask(leader(picture, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), AGREEMENT);
+    private void handOver(ObservedCluster observed, String shard, String peerId) {
+        ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), AGREEMENT);
     }
 
     @Override
     public CompletableFuture<ClusterDescription> transfer(String shard, String nodeId) {
         return submit(() -> {
-            ClusterPicture picture = look();
-            if (!picture.shards().contains(shard)) {
+            ObservedCluster observed = look();
+            if (!observed.shards().contains(shard)) {
                 throw BrokerException.of(
                         Reason.SHARD_NOT_FOUND,
                         "there is no shard '%s'; the cluster has '%s'"
-                                .formatted(shard, String.join("', '", picture.shards())));
+                                .formatted(shard, String.join("', '", observed.shards())));
             }
-            NodeInfo next = requirePresent(picture, nodeId);
-            if (picture.replicaOf(shard, nodeId).isPresent()
-                    && picture.voterOf(shard, nodeId).isEmpty()) {
+            NodeInfo next = requirePresent(observed, nodeId);
+            if (observed.replicaOf(shard, nodeId).isPresent()
+                    && observed.voterOf(shard, nodeId).isEmpty()) {
                 throw notReady("node '%s' is an observer of shard %s, and only a voter can lead; the voters are %s"
-                        .formatted(nodeId, shard, picture.votingNodes(shard)));
+                        .formatted(nodeId, shard, observed.votingNodes(shard)));
             }
-            if (picture.voterOf(shard, nodeId).filter(next.peerId()::equals).isEmpty()) {
+            if (observed.voterOf(shard, nodeId).filter(next.peerId()::equals).isEmpty()) {
                 throw notReady("node '%s' is not a member yet; wait until it is ready".formatted(nodeId));
             }
             if (next.isDraining()) {
@@ -219,8 +219,8 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                         "node '%s' has a full disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
                                 .formatted(nodeId));
             }
-            if (!leader(picture, shard).nodeId().equals(nodeId)) {
-                handOver(picture, shard, next.peerId());
+            if (!leader(observed, shard).nodeId().equals(nodeId)) {
+                handOver(observed, shard, next.peerId());
             }
             return awaitThat(
                             after -> isLed(
@@ -233,17 +233,17 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> upgrade() {
         return submit(() -> {
-            ClusterPicture picture = look();
-            picture.memberWithout(Levels.NEWEST).ifPresent(nodeId -> {
+            ObservedCluster observed = look();
+            observed.memberWithout(FeatureLevels.NEWEST).ifPresent(nodeId -> {
                 throw notReady(
                         "node '%s' is unreachable, or runs a version of mq that does not support feature level %d; start this version on that node, or remove the node"
-                                .formatted(nodeId, Levels.NEWEST));
+                                .formatted(nodeId, FeatureLevels.NEWEST));
             });
-            for (String shard : picture.shards()) {
-                ask(leader(picture, shard).nodeId(), new NodeRequest.RaiseLevel(shard, Levels.NEWEST), AGREEMENT);
+            for (String shard : observed.shards()) {
+                ask(leader(observed, shard).nodeId(), new NodeRequest.RaiseLevel(shard, FeatureLevels.NEWEST), AGREEMENT);
             }
             return awaitThat(
-                            next -> next.self().reachedLevel() >= Levels.NEWEST,
+                            next -> next.self().reachedLevel() >= FeatureLevels.NEWEST,
                             "the feature level is being raised, but this node has not applied the change yet")
                     .description();
         });
@@ -257,7 +257,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                         Reason.BROKER_BUSY, "too many cluster operations are in progress; wait for them to finish"));
     }
 
-    private ClusterPicture look() {
+    private ObservedCluster look() {
         Connection current = connection;
         if (current == null) {
             throw BrokerException.notLeading("this node is not connected to its cluster yet; retry");
@@ -265,46 +265,46 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         NodeInfo self = current.self.get();
         List<NodeInfo> present = current.peers.present();
         Map<NodeInfo, NodeState> states =
-                Poll.of(current.peers, present, new NodeRequest.AskState(), PATIENCE, NodeState::decode);
-        return new ClusterPicture(self, present, states);
+                NodePoll.of(current.peers, present, new NodeRequest.AskState(), PATIENCE, NodeState::decode);
+        return new ObservedCluster(self, present, states);
     }
 
-    private static NodeInfo requirePresent(ClusterPicture picture, String nodeId) {
-        return picture.presentNode(nodeId)
-                .orElseThrow(() -> picture.members().contains(nodeId)
+    private static NodeInfo requirePresent(ObservedCluster observed, String nodeId) {
+        return observed.presentNode(nodeId)
+                .orElseThrow(() -> observed.members().contains(nodeId)
                         ? notReady("node '%s' is unreachable; start it first".formatted(nodeId))
-                        : noSuchNode(picture, nodeId));
+                        : noSuchNode(observed, nodeId));
     }
 
-    private static BrokerException noSuchNode(ClusterPicture picture, String nodeId) {
+    private static BrokerException noSuchNode(ObservedCluster observed, String nodeId) {
         return BrokerException.of(
                 Reason.NODE_NOT_FOUND,
-                "the cluster has no node '%s'; it has %s".formatted(nodeId, List.copyOf(picture.members())));
+                "the cluster has no node '%s'; it has %s".formatted(nodeId, List.copyOf(observed.members())));
     }
 
     private static BrokerException notReady(String text) {
         return BrokerException.of(Reason.NODE_NOT_READY, text);
     }
 
-    private static NodeInfo leader(ClusterPicture picture, String shard) {
-        return picture.leader(shard)
+    private static NodeInfo leader(ObservedCluster observed, String shard) {
+        return observed.leader(shard)
                 .orElseThrow(() -> BrokerException.notLeading(
                         "shard %s has no leader at the moment; retry after the election".formatted(shard)));
     }
 
     /** Returns whether the shard's leader matches the predicate and has applied all entries of earlier terms. */
-    private static boolean isLed(ClusterPicture picture, String shard, Predicate<NodeInfo> leader) {
-        return picture.shard(shard).filter(ShardStatus::isLeading).isPresent()
-                && picture.leader(shard).filter(leader).isPresent();
+    private static boolean isLed(ObservedCluster observed, String shard, Predicate<NodeInfo> leader) {
+        return observed.shard(shard).filter(ShardStatus::isLeading).isPresent()
+                && observed.leader(shard).filter(leader).isPresent();
     }
 
     /** Polls the cluster until the condition holds. Throws with the given message after a timeout. */
-    private ClusterPicture awaitThat(Predicate<ClusterPicture> condition, String otherwise) {
+    private ObservedCluster awaitThat(Predicate<ObservedCluster> condition, String otherwise) {
         long end = System.nanoTime() + AGREEMENT.toNanos();
         while (true) {
-            ClusterPicture picture = look();
-            if (condition.test(picture)) {
-                return picture;
+            ObservedCluster observed = look();
+            if (condition.test(observed)) {
+                return observed;
             }
             if (System.nanoTime() - end > 0) {
                 throw BrokerException.of(

@@ -1,13 +1,13 @@
 package io.mq.ejb.cluster;
 
 import io.mq.core.broker.BrokerStatus;
-import io.mq.core.broker.ClusterSeat;
+import io.mq.core.broker.NodeMembership;
 import io.mq.core.broker.ShardData;
-import io.mq.core.cluster.ClusterFigures;
+import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
@@ -50,10 +50,10 @@ import java.util.stream.Stream;
 
 /**
  * Connects the broker to its cluster. Creates the cluster components, and receives events from the broker, Ratis and
- * other nodes. {@link ClusterUpkeep} makes all decisions on a single maintenance thread. Work that can block for long
+ * other nodes. {@link ClusterMaintenance} makes all decisions on a single maintenance thread. Work that can block for long
  * on the disk or on other nodes runs on separate threads.
  */
-public final class ClusterNode implements ClusterSeat, Closeable {
+public final class ClusterNode implements NodeMembership, Closeable {
 
     private static final Logger LOG = System.getLogger(ClusterNode.class.getName());
 
@@ -79,7 +79,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     private RatisNode ratis;
 
     /** The components of each shard. Initially empty, and set before this node connects to other nodes. */
-    private volatile List<ShardSeat> seats = List.of();
+    private volatile List<ShardComponents> shardComponents = List.of();
 
     private volatile BrokerStatus status;
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
@@ -90,9 +90,9 @@ public final class ClusterNode implements ClusterSeat, Closeable {
      */
     private volatile Peers peers;
 
-    private volatile ClusterUpkeep upkeep;
-    private volatile NodeAnswers answers;
-    private volatile ForeignProposals proposals;
+    private volatile ClusterMaintenance maintenance;
+    private volatile NodeRequestHandler requestHandler;
+    private volatile ForwardedProposals proposals;
 
     /** The reason why this node was rejected from the cluster, or an empty string. */
     private volatile String refusal = "";
@@ -132,7 +132,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
         ShardReplica replica = new ShardReplica(ratis, Integer.toString(shard));
         replicas.add(replica);
-        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> seats.get(shard), snapshots, this::tickSoon);
+        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
         Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }
@@ -153,8 +153,8 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                 false,
                 true,
                 config.shards(),
-                Levels.NEWEST,
-                Levels.FIRST,
+                FeatureLevels.NEWEST,
+                FeatureLevels.FIRST,
                 masterKeys);
         ratis = new RatisNode(new RatisConfig(
                 peerId,
@@ -171,14 +171,14 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
     @Override
     public void opened(List<ShardData> shards) throws IOException {
-        seats = IntStream.range(0, shards.size())
-                .mapToObj(shard -> seat(shard, shards.get(shard)))
+        shardComponents = IntStream.range(0, shards.size())
+                .mapToObj(shard -> components(shard, shards.get(shard)))
                 .toList();
-        answers = new NodeAnswers(
-                seats.stream().collect(Collectors.toMap(ShardSeat::shard, seat -> seat)),
+        requestHandler = new NodeRequestHandler(
+                shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
                 config.replicationFactor(),
                 new Self());
-        proposals = new ForeignProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
+        proposals = new ForwardedProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
         // Connect before starting Ratis, because a node with a duplicate node id must not vote.
         Peers connected = connect();
         peers = connected;
@@ -193,19 +193,19 @@ public final class ClusterNode implements ClusterSeat, Closeable {
             connected.close();
             throw e;
         }
-        upkeep = new ClusterUpkeep(config, directory, ratis, seats, connected, first, identity, System::nanoTime);
-        administrator.connected(connected, upkeep::self);
+        maintenance = new ClusterMaintenance(config, directory, ratis, shardComponents, connected, first, identity, System::nanoTime);
+        administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private ShardSeat seat(int shard, ShardData data) {
+    private ShardComponents components(int shard, ShardData data) {
         ShardReplica replica = replicas.get(shard);
-        return new ShardSeat(
+        return new ShardComponents(
                 replica,
                 new ShardMembership(ratis, replica),
                 leaderships.get(shard),
                 data,
-                new SnapshotLender(data, System::nanoTime),
+                new SnapshotServer(data, System::nanoTime),
                 new SnapshotFetcher(
                         () -> peers,
                         replica.shard(),
@@ -213,7 +213,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
                         data,
                         config.snapshotBytesPerSecond(),
                         System::nanoTime),
-                ChecksumWatch.open(
+                ChecksumMonitor.open(
                         replica.shard(),
                         data,
                         () -> peers,
@@ -224,8 +224,8 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
         status = serving;
         report = reporting;
-        serving.addProblemsOf(() -> seats.stream()
-                .flatMap(seat -> seat.checksums().dispute().stream())
+        serving.addProblemsOf(() -> shardComponents.stream()
+                .flatMap(components -> components.checksums().dispute().stream())
                 .toList());
     }
 
@@ -249,10 +249,10 @@ public final class ClusterNode implements ClusterSeat, Closeable {
             return;
         }
         try {
-            upkeep.step(isWell());
-            seats.forEach(seat -> seat.lender().takeBackIdle());
+            maintenance.step(isWell());
+            shardComponents.forEach(components -> components.snapshotServer().takeBackIdle());
         } catch (IOException | RuntimeException e) {
-            upkeep.failed(e);
+            maintenance.failed(e);
         }
     }
 
@@ -277,7 +277,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
     private void tickSoon() {
         soon(() -> {
-            if (upkeep != null) {
+            if (maintenance != null) {
                 tick();
             }
         });
@@ -302,7 +302,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
         @Override
         public byte[] answer(byte[] request) throws IOException {
-            return answers.answer(NodeRequest.decode(request));
+            return requestHandler.answer(NodeRequest.decode(request));
         }
 
         @Override
@@ -320,7 +320,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
     }
 
-    private final class Self implements NodeAnswers.Node {
+    private final class Self implements NodeRequestHandler.Node {
 
         @Override
         public NodeState state() {
@@ -346,7 +346,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
         @Override
         public void setDraining(boolean isDraining) {
-            soon(() -> upkeep.setDraining(isDraining));
+            soon(() -> maintenance.setDraining(isDraining));
         }
 
         @Override
@@ -358,7 +358,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
         private void leave() {
             try {
-                upkeep.leave();
+                maintenance.leave();
             } catch (IOException e) {
                 LOG.log(Level.WARNING, "Could not record that this node was removed; the write will be retried", e);
             }
@@ -368,10 +368,10 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     /** Returns the status of each shard that has a replica on this node. */
     private Map<String, ShardStatus> shardStates() {
         Map<String, ShardStatus> states = new TreeMap<>();
-        for (ShardSeat seat : seats) {
+        for (ShardComponents components : shardComponents) {
             try {
-                if (seat.replica().isHere()) {
-                    states.put(seat.shard(), seat.replica().status());
+                if (components.replica().isHere()) {
+                    states.put(components.shard(), components.replica().status());
                 }
             } catch (IOException e) {
                 LOG.log(Level.DEBUG, "The replica is not available", e);
@@ -389,7 +389,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
 
     @Override
     public boolean isMember() {
-        ClusterUpkeep current = upkeep;
+        ClusterMaintenance current = maintenance;
         return refusal.isEmpty() && current != null && current.isMember();
     }
 
@@ -414,7 +414,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         }
         Set<String> present = current.present().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         Map<String, ShardStatus> states = shardStates();
-        return states.size() == seats.size()
+        return states.size() == shardComponents.size()
                 && states.values().stream().allMatch(shard -> present.containsAll(shard.replicas()));
     }
 
@@ -429,9 +429,9 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     }
 
     @Override
-    public ClusterFigures figures() {
-        ClusterUpkeep current = upkeep;
-        return current == null ? new ClusterFigures(0, List.of(), Optional.empty()) : current.figures();
+    public ClusterStatistics statistics() {
+        ClusterMaintenance current = maintenance;
+        return current == null ? new ClusterStatistics(0, List.of(), Optional.empty()) : current.statistics();
     }
 
     @Override
@@ -439,7 +439,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
         if (!refusal.isEmpty()) {
             return List.of(refusal);
         }
-        ClusterUpkeep current = upkeep;
+        ClusterMaintenance current = maintenance;
         return current == null ? List.of("this node is connecting to its cluster") : current.problems();
     }
 
@@ -447,8 +447,8 @@ public final class ClusterNode implements ClusterSeat, Closeable {
     public void drain() {
         isClosed = true;
         if (peers != null) {
-            LeadHandover.run(
-                    seats.stream().filter(seat -> seat.replica().isHere()).toList(), peers.present());
+            LeadershipHandover.run(
+                    shardComponents.stream().filter(components -> components.replica().isHere()).toList(), peers.present());
         }
     }
 
@@ -472,7 +472,7 @@ public final class ClusterNode implements ClusterSeat, Closeable {
             peers.close();
         }
         ClusterThreads.stop(snapshots, STOP_SECONDS);
-        seats.forEach(seat -> seat.lender().close());
+        shardComponents.forEach(components -> components.snapshotServer().close());
         if (proposals != null) {
             proposals.close();
         }

@@ -1,7 +1,7 @@
 package io.mq.ejb.cluster;
 
 import io.mq.core.cluster.NodeAddresses;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.HashSet;
@@ -162,7 +162,7 @@ public record NodeInfo(
 
     /** Reads a feature level. Nodes that support only the first level do not send this field. */
     private static int levelFrom(DataInputStream in) throws IOException {
-        return in.available() == 0 ? Levels.FIRST : in.readInt();
+        return in.available() == 0 ? FeatureLevels.FIRST : in.readInt();
     }
 
     /** Reads the master key ids. Versions without encryption do not send this field. */

@@ -37,7 +37,7 @@ sealed interface NodeRequest {
     }
 
     /** Asks a replica to start an election, because the shard's leader is gone or unfit. The response is empty. */
-    record Stand(String shard, String formerLeader) implements NodeRequest {
+    record StartElection(String shard, String formerLeader) implements NodeRequest {
 
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -167,7 +167,7 @@ sealed interface NodeRequest {
     }
 
     /**
-     * Requests a replica's state checksums. Requires feature level 8. {@link ChecksumWatch#encode} defines the
+     * Requests a replica's state checksums. Requires feature level 8. {@link ChecksumMonitor#encode} defines the
      * response.
      */
     record AskChecksums(String shard) implements NodeRequest {
@@ -191,7 +191,7 @@ sealed interface NodeRequest {
         return switch (kind) {
             case 1 -> new AskState();
             case 2 -> new Join(in.readUTF(), in.readUTF(), in.readUTF());
-            case 3 -> new Stand(in.readUTF(), in.readUTF());
+            case 3 -> new StartElection(in.readUTF(), in.readUTF());
             case 4 -> new OpenSnapshot(in.readUTF());
             case 5 -> new ReadSnapshot(in.readUTF(), in.readLong(), in.readInt(), in.readLong(), in.readInt());
             case 6 -> new CloseSnapshot(in.readUTF(), in.readLong());

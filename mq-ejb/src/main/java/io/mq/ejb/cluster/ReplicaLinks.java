@@ -21,32 +21,32 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     private final ShardReplica replica;
     private final Supplier<Peers> peers;
-    private final Supplier<ShardSeat> seat;
+    private final Supplier<ShardComponents> components;
     private final Executor snapshots;
     private final Runnable onChange;
 
     /**
      * @param peers returns null until this node has connected to the other nodes
-     * @param seat called only after the Raft log is open
+     * @param components called only after the Raft log is open
      * @param snapshots runs snapshot fetches, which can block for a long time
      * @param onChange must not block
      */
     ReplicaLinks(
             ShardReplica replica,
             Supplier<Peers> peers,
-            Supplier<ShardSeat> seat,
+            Supplier<ShardComponents> components,
             Executor snapshots,
             Runnable onChange) {
         this.replica = replica;
         this.peers = peers;
-        this.seat = seat;
+        this.components = components;
         this.snapshots = snapshots;
         this.onChange = onChange;
     }
 
     @Override
-    public boolean mayKeepPayloadsApart() {
-        return seat.get().data().mayKeepPayloadsApart();
+    public boolean maySeparatePayloads() {
+        return components.get().data().mayKeepPayloadsApart();
     }
 
     @Override
@@ -69,6 +69,6 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     @Override
     public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica target) {
-        return seat.get().fetcher().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
+        return components.get().fetcher().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
     }
 }

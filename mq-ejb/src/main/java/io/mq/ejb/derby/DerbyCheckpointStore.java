@@ -13,7 +13,7 @@ import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
-import io.mq.core.state.Timetables;
+import io.mq.core.state.DelayIndexes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new GroupSettingsTable(),
             new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes),
             new PageTable(Backlogs.PAGES),
-            new PageTable(Timetables.PAGES));
+            new PageTable(DelayIndexes.PAGES));
 
     private final Path directory;
 

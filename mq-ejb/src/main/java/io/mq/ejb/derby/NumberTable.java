@@ -1,6 +1,6 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.state.FeatureLevel;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,7 +21,7 @@ final class NumberTable extends CheckpointTable<String, Long> {
      */
     @Override
     int schemaFor(String name, Long number) {
-        return name.equals(FeatureLevel.LEVEL) && number >= Levels.RELEASE_0_4 ? Schema.WIDE_COLUMNS : SINCE;
+        return name.equals(FeatureLevel.LEVEL) && number >= FeatureLevels.RELEASE_0_4 ? Schema.WIDE_COLUMNS : SINCE;
     }
 
     @Override

@@ -39,13 +39,13 @@ final class ChannelCalls {
 
     /** Handles a request from another member. May block. */
     @FunctionalInterface
-    interface Answerer {
+    interface CallHandler {
         byte[] answer(Address from, byte[] request) throws IOException;
     }
 
     /** Receives ordered requests from other members, in each sender's order. Must not block. */
     @FunctionalInterface
-    interface Taker {
+    interface OrderedCallHandler {
         void take(Address from, byte[] request, Consumer<byte[]> answer);
     }
 
@@ -70,8 +70,8 @@ final class ChannelCalls {
 
     private final JChannel channel;
     private final Executor answering;
-    private final Answerer answerer;
-    private final Taker taker;
+    private final CallHandler callHandler;
+    private final OrderedCallHandler orderedHandler;
     private final AtomicLong numbers = new AtomicLong();
 
     /** The requests that await a response, by request id. */
@@ -83,11 +83,11 @@ final class ChannelCalls {
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
     /** @param answering the executor that runs the request handler; it may reject tasks */
-    ChannelCalls(JChannel channel, Executor answering, Answerer answerer, Taker taker) {
+    ChannelCalls(JChannel channel, Executor answering, CallHandler callHandler, OrderedCallHandler orderedHandler) {
         this.channel = channel;
         this.answering = answering;
-        this.answerer = answerer;
-        this.taker = taker;
+        this.callHandler = callHandler;
+        this.orderedHandler = orderedHandler;
     }
 
     /**
@@ -167,7 +167,7 @@ final class ChannelCalls {
         }
         if (kind == IN_TURN) {
             Address from = message.getSrc();
-            taker.take(from, content, answer -> reply(from, ANSWER, number, answer));
+            orderedHandler.take(from, content, answer -> reply(from, ANSWER, number, answer));
             return;
         }
         Pending asked = pending.get(number);
@@ -184,7 +184,7 @@ final class ChannelCalls {
         try {
             answering.execute(() -> {
                 try {
-                    byte[] answer = answerer.answer(from, request);
+                    byte[] answer = callHandler.answer(from, request);
                     if (answer.length > ANSWER_BYTES_MAX) {
                         throw new IOException("the response of %d bytes is too large; the limit is %d"
                                 .formatted(answer.length, ANSWER_BYTES_MAX));

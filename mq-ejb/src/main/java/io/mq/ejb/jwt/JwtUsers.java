@@ -8,7 +8,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Identity;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import java.io.Closeable;
 import java.text.ParseException;
 import java.time.Duration;
@@ -30,10 +30,10 @@ import java.util.stream.Stream;
  *
  * <p>Thread-safe.
  */
-public final class JwtUsers implements OtherUsers, Closeable {
+public final class JwtUsers implements ExternalUsers, Closeable {
 
     /** The tolerated clock skew between the identity provider and this node. */
-    private static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(30);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(30);
 
     /**
      * The timeout for loading the provider's key set. It is short, because calls with an unknown key wait for the load.
@@ -44,11 +44,11 @@ public final class JwtUsers implements OtherUsers, Closeable {
 
     private final JwtConfig config;
     private final ProviderKeys keys;
-    private final OtherUsers passwords;
+    private final ExternalUsers passwords;
     private final InstantSource clock;
 
     /** @param keys closed when this object is closed */
-    JwtUsers(JwtConfig config, ProviderKeys keys, OtherUsers passwords, InstantSource clock) {
+    JwtUsers(JwtConfig config, ProviderKeys keys, ExternalUsers passwords, InstantSource clock) {
         this.config = config;
         this.keys = keys;
         this.passwords = passwords;
@@ -60,7 +60,7 @@ public final class JwtUsers implements OtherUsers, Closeable {
      *
      * @param passwords authenticates users who present a password
      */
-    public static Optional<JwtUsers> from(Configuration configuration, OtherUsers passwords) {
+    public static Optional<JwtUsers> from(Configuration configuration, ExternalUsers passwords) {
         return JwtConfig.from(configuration)
                 .map(config -> new JwtUsers(
                         config,
@@ -134,13 +134,13 @@ public final class JwtUsers implements OtherUsers, Closeable {
         }
         Instant now = clock.instant();
         Date notBefore = claims.getNotBeforeTime();
-        if (notBefore != null && now.plus(CLOCKS_APART_MAX).isBefore(notBefore.toInstant())) {
+        if (notBefore != null && now.plus(CLOCK_SKEW_MAX).isBefore(notBefore.toInstant())) {
             throw refused("is not valid yet");
         }
         if (claims.getExpirationTime() == null) {
             throw refused("has no expiry time (claim exp)");
         }
-        Instant end = claims.getExpirationTime().toInstant().plus(CLOCKS_APART_MAX);
+        Instant end = claims.getExpirationTime().toInstant().plus(CLOCK_SKEW_MAX);
         if (!now.isBefore(end)) {
             throw refused("has expired; sign in again for a new one");
         }

@@ -74,7 +74,7 @@ final class EntryContents implements StateMachine.DataApi {
 
     /** Returns the proposed bytes of an entry that is in the log. */
     ByteString of(LogEntryProto entry) throws IOException {
-        if (!Payloads.isApart(entry)) {
+        if (!Payloads.isSeparate(entry)) {
             return large.content(entry);
         }
         if (!Payloads.of(entry).isEmpty()) {

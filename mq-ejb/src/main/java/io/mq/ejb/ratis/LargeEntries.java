@@ -31,7 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 final class LargeEntries implements LargeContents {
 
     /** The size of a placeholder, which holds the content's length and checksum. A real proposal is always longer. */
-    private static final int STAND_IN_BYTES = 2 * Integer.BYTES;
+    private static final int PLACEHOLDER_BYTES = 2 * Integer.BYTES;
 
     private static final int PIECE_BYTES = 1 << 20;
 
@@ -114,7 +114,7 @@ final class LargeEntries implements LargeContents {
         }
 
         ByteString standIn() {
-            return ByteString.copyFrom(ByteBuffer.allocate(STAND_IN_BYTES)
+            return ByteString.copyFrom(ByteBuffer.allocate(PLACEHOLDER_BYTES)
                     .putInt(bytes)
                     .putInt((int) checksum.getValue())
                     .flip());
@@ -144,16 +144,16 @@ final class LargeEntries implements LargeContents {
     }
 
     private static boolean isStandIn(ByteString logData) {
-        return logData.size() == STAND_IN_BYTES;
+        return logData.size() == PLACEHOLDER_BYTES;
     }
 
     @Override
-    public boolean isStandIn(LogEntryProto logged) {
+    public boolean isPlaceholder(LogEntryProto logged) {
         return isStandIn(logged.getStateMachineLogEntry().getLogData());
     }
 
-    private static int length(LogEntryProto standIn) {
-        return standIn.getStateMachineLogEntry()
+    private static int length(LogEntryProto placeholder) {
+        return placeholder.getStateMachineLogEntry()
                 .getLogData()
                 .asReadOnlyByteBuffer()
                 .getInt();
@@ -207,18 +207,18 @@ final class LargeEntries implements LargeContents {
     // --- sending to followers ---
 
     @Override
-    public LogEntryProto withPiece(LogEntryProto standIn, int offset) throws IOException {
-        Path file = file(standIn);
-        int end = Math.min(length(standIn), offset + PIECE_BYTES);
+    public LogEntryProto withPiece(LogEntryProto placeholder, int offset) throws IOException {
+        Path file = file(placeholder);
+        int end = Math.min(length(placeholder), offset + PIECE_BYTES);
         Proposed last = lastProposed;
         ByteString inMemory = last.file.equals(file) ? last.content.get() : null;
         ByteString piece = inMemory == null ? read(file, offset, end) : inMemory.substring(offset, end);
         return with(
-                standIn.getStateMachineLogEntry().toBuilder()
+                placeholder.getStateMachineLogEntry().toBuilder()
                         .setStateMachineEntry(StateMachineEntryProto.newBuilder()
                                 .setLogEntryProtoSerializedSize(offset)
                                 .setStateMachineData(piece)),
-                standIn);
+                placeholder);
     }
 
     private static StateMachineEntryProto piece(LogEntryProto withPiece) {
@@ -263,9 +263,9 @@ final class LargeEntries implements LargeContents {
                         : rest.build();
             }
             if (content.getLogData().size() > entryBytesMax) {
-                ByteString standIn = keep(file(entry), content.getLogData(), entry.getIndex());
+                ByteString placeholder = keep(file(entry), content.getLogData(), entry.getIndex());
                 logged = logged == null ? sent.toBuilder() : logged;
-                logged.setEntries(i, with(content.toBuilder().setLogData(standIn), entry));
+                logged.setEntries(i, with(content.toBuilder().setLogData(placeholder), entry));
             }
         }
         return logged == null ? sent : logged.build();

@@ -31,8 +31,8 @@ final class LogRetention {
         long through = checkpoint;
         for (Map.Entry<String, Long> follower : matching.entrySet()) {
             Long last = before.get(follower.getKey());
-            boolean isTakingOver = last == null || follower.getValue() > last;
-            if (isTakingOver && logBytes <= BYTES_MAX) {
+            boolean isCatchingUp = last == null || follower.getValue() > last;
+            if (isCatchingUp && logBytes <= BYTES_MAX) {
                 through = Math.min(through, follower.getValue());
             }
         }

@@ -16,7 +16,7 @@ public interface ProposalRoute {
      * Sends a proposal to a replica. Proposals to the same replica arrive in order. May block under back-pressure.
      *
      * @param leader the peer id of the receiving replica
-     * @param proposal the result of {@link ForeignProposal#encode}
+     * @param proposal the result of {@link ForwardedProposal#encode}
      * @return the result of {@link ProposalOutcome#encoded}; the future fails if the outcome is unknown
      */
     CompletableFuture<byte[]> propose(String leader, byte[] proposal);

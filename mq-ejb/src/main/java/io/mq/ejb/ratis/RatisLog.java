@@ -92,7 +92,7 @@ final class RatisLog implements RaftLog {
 
     @Override
     public void propose(Proposal proposal) {
-        Proposed proposed = new Proposed(proposal);
+        ProposalMessage proposed = new ProposalMessage(proposal);
         if (!node.isStarted()) {
             proposed.end(ProposalOutcome.NOT_READY, null);
             return;
@@ -127,13 +127,13 @@ final class RatisLog implements RaftLog {
         return leader;
     }
 
-    private void proposeTo(String leader, Proposed proposed, long call) {
+    private void proposeTo(String leader, ProposalMessage proposed, long call) {
         if (!sent.put(call, proposed, leader)) {
             return;
         }
         ByteBuffer entry = proposed.proposal().entry();
         var unused = route.orElseThrow()
-                .propose(leader, ForeignProposal.encode(shard, self, call, entry))
+                .propose(leader, ForwardedProposal.encode(shard, self, call, entry))
                 .whenComplete((answer, failure) -> answered(call, answer, failure));
     }
 
@@ -149,7 +149,7 @@ final class RatisLog implements RaftLog {
         }
     }
 
-    private void proposeHere(Proposed proposed) {
+    private void proposeHere(ProposalMessage proposed) {
         var unused = node.submit(shard, self, calls.getAndIncrement(), proposed)
                 .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
     }

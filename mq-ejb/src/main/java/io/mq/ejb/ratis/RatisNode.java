@@ -7,7 +7,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
-import io.mq.ejb.ratis.ReplicaStateMachine.Surroundings;
+import io.mq.ejb.ratis.ReplicaStateMachine.ReplicaContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ public final class RatisNode implements Closeable {
             Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
             SentProposals sent = new SentProposals();
             EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeForce, replica::fail);
-            ReplicaStateMachine machine = new ReplicaStateMachine(new Surroundings(
+            ReplicaStateMachine machine = new ReplicaStateMachine(new ReplicaContext(
                     replica,
                     events,
                     sent,
@@ -271,7 +271,7 @@ public final class RatisNode implements Closeable {
     }
 
     /** Submits a proposal that another node has forwarded. May block, like {@link #submit}. */
-    public CompletableFuture<ProposalOutcome> append(ForeignProposal proposal) {
+    public CompletableFuture<ProposalOutcome> append(ForwardedProposal proposal) {
         return isStarted()
                 ? submit(proposal.shard(), proposal.client(), proposal.call(), proposal)
                         .handle((reply, thrown) -> ProposalOutcome.of(reply, thrown, proposal.isAppended()))

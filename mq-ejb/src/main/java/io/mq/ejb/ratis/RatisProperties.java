@@ -1,7 +1,7 @@
 package io.mq.ejb.ratis;
 
 import io.mq.core.journal.RaftLog;
-import io.mq.ejb.ratisfixes.MendedRpc;
+import io.mq.ejb.ratisfixes.PatchedRpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ final class RatisProperties {
     /** @param stored the size in bytes of the largest entry in the existing logs */
     static RaftProperties of(RatisConfig config, int stored) {
         RaftProperties properties = new RaftProperties();
-        RaftConfigKeys.Rpc.setType(properties, new MendedRpc());
+        RaftConfigKeys.Rpc.setType(properties, new PatchedRpc());
         files(properties, config);
         EntryLimits.set(properties, config.entryBytesMax(), stored);
         sizes(properties, config.shards());

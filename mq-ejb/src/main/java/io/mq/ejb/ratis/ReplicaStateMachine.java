@@ -5,8 +5,8 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog.Replica;
-import io.mq.ejb.ratisfixes.AppendsInTurn;
-import io.mq.ejb.ratisfixes.Followed;
+import io.mq.ejb.ratisfixes.AppendSequencer;
+import io.mq.ejb.ratisfixes.ReplicationHooks;
 import io.mq.ejb.ratisfixes.LargeContents;
 import io.mq.ejb.ratisfixes.Payloads;
 import java.io.IOException;
@@ -47,7 +47,7 @@ import org.apache.ratis.util.LifeCycle;
  * The Ratis state machine of one shard. Passes committed entries to the {@link Replica}, and reports the replica's
  * position to Ratis.
  */
-final class ReplicaStateMachine extends BaseStateMachine implements Followed, LargeContents.Owner, Payloads.Keeper {
+final class ReplicaStateMachine extends BaseStateMachine implements ReplicationHooks, LargeContents.Owner, Payloads.StoragePolicy {
 
     /**
      * The collaborators and settings that stay the same when the Raft log is reopened.
@@ -59,7 +59,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
      * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
      */
-    record Surroundings(
+    record ReplicaContext(
             Replica replica,
             ShardEvents events,
             SentProposals sent,
@@ -70,10 +70,10 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     private static final Logger LOG = System.getLogger(ReplicaStateMachine.class.getName());
 
-    private final Surroundings around;
+    private final ReplicaContext around;
     private final CheckpointPosition checkpoint;
-    private final CheckpointTakeover takeover = new CheckpointTakeover();
-    private final AppendsInTurn appends = new AppendsInTurn(this::appendsHaveEnded);
+    private final SnapshotInstallation installation = new SnapshotInstallation();
+    private final AppendSequencer appends = new AppendSequencer(this::appendsHaveEnded);
 
     /** Whether Ratis has opened the log. */
     private volatile boolean isOpened;
@@ -95,12 +95,12 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     /** The failure after which Ratis stopped appending the leader's entries, or null. */
     private final AtomicReference<Throwable> appendsEnded = new AtomicReference<>();
 
-    ReplicaStateMachine(Surroundings around) {
+    ReplicaStateMachine(ReplicaContext around) {
         this(around, CheckpointPosition.NONE);
         this.isOpened = true;
     }
 
-    private ReplicaStateMachine(Surroundings around, TermIndex applied) {
+    private ReplicaStateMachine(ReplicaContext around, TermIndex applied) {
         this.around = around;
         this.checkpoint = around.checkpoint;
         setLastAppliedTermIndex(applied);
@@ -155,7 +155,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
                 .setStateMachine(this)
                 .setClientRequest(request)
                 .setStateMachineContext(message);
-        if (Payloads.isWorthKeepingApart(content) && isKeepingPayloads()) {
+        if (Payloads.isWorthSeparating(content) && isKeepingPayloads()) {
             transaction.setLogData(Payloads.ballast(content)).setStateMachineData(content);
         } else {
             ByteString client = request.getClientId().toByteString();
@@ -166,7 +166,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     @Override
     public boolean isKeepingPayloads() {
-        return around.events.mayKeepPayloadsApart();
+        return around.events.maySeparatePayloads();
     }
 
     @Override
@@ -200,7 +200,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
 
     private void apply(LogPosition position, TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
-        Optional<Proposal> own = transaction.getStateMachineContext() instanceof Proposed proposed
+        Optional<Proposal> own = transaction.getStateMachineContext() instanceof ProposalMessage proposed
                 ? Optional.of(proposed.proposal())
                 : around.sent.take(entry.getStateMachineLogEntry());
         if (own.isPresent()) {
@@ -252,7 +252,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
     }
 
     @Override
-    public AppendsInTurn appends() {
+    public AppendSequencer appends() {
         return appends;
     }
 
@@ -392,15 +392,15 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         }
         String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
         around.sent.suspend();
-        takeover.begin();
+        installation.begin();
         return around.events
                 .fetchSnapshot(leader, around.replica)
                 .thenApply(this::fetched)
                 .whenComplete((installed, failure) -> {
                     if (installed != null) {
-                        takeover.inPlace();
+                        installation.inPlace();
                     } else {
-                        takeover.end();
+                        installation.end();
                     }
                     around.sent.resume();
                 });
@@ -419,8 +419,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
         return TermIndex.valueOf(position.term(), position.index());
     }
 
-    CheckpointTakeover takeover() {
-        return takeover;
+    SnapshotInstallation installation() {
+        return installation;
     }
 
     /**
@@ -453,7 +453,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements Followed, La
      */
     @Override
     public void pause() {
-        takeover.end();
+        installation.end();
         // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Reopening deletes such a log.
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());

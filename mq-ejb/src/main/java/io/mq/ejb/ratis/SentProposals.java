@@ -25,14 +25,14 @@ final class SentProposals {
     /** Whether new proposals are rejected because a snapshot is being fetched. See {@link #suspend}. */
     private volatile boolean isSuspended;
 
-    private record Sent(Proposed proposed, String leader) {}
+    private record Sent(ProposalMessage proposed, String leader) {}
 
     ClientId self() {
         return self;
     }
 
     /** Registers a proposal. Returns true if it may be sent, or false if it has been rejected. */
-    boolean put(long call, Proposed proposed, String leader) {
+    boolean put(long call, ProposalMessage proposed, String leader) {
         sent.put(call, new Sent(proposed, leader));
         // Read the flag only once. Otherwise a concurrent change could let a rejected proposal be sent.
         boolean isRefused = isSuspended;

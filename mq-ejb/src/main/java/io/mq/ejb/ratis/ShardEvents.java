@@ -21,7 +21,7 @@ public interface ShardEvents {
     };
 
     /** Returns whether the payloads of new entries may be written to a {@link PayloadLog}. */
-    default boolean mayKeepPayloadsApart() {
+    default boolean maySeparatePayloads() {
         return true;
     }
 

@@ -164,7 +164,7 @@ public final class ShardMembership {
      * Starts an election immediately instead of waiting for the election timeout. This deposes even a healthy leader,
      * so call it only when the leader is known to have failed.
      */
-    public void standForElection(String formerLeader) throws IOException {
+    public void startElection(String formerLeader) throws IOException {
         RaftServer server = node.server();
         ShardStatus status = replica.status();
         if (status.isLeading()) {

@@ -88,7 +88,7 @@ public final class ShardReplica {
             return Optional.of("other replicas report that this replica is not a voter");
         } else if (appendsEnded.isPresent()) {
             return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
-        } else if (stateMachine.takeover().isAbandoned()) {
+        } else if (stateMachine.installation().isAbandoned()) {
             return Optional.of("no leader has asked for the result of the snapshot installation");
         } else if (isObserverByNameOnly()) {
             return Optional.of("the replica has become an observer");

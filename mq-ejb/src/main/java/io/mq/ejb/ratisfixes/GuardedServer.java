@@ -25,7 +25,7 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Wraps the Ratis server to guard it against requests from other nodes. The wrapper
- * {@linkplain AppendsInTurn orders appends}, and rejects requests while a log is opening or closing.
+ * {@linkplain AppendSequencer orders appends}, and rejects requests while a log is opening or closing.
  *
  * <p>It also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that has lost
  * its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id until it is
@@ -49,30 +49,30 @@ public final class GuardedServer {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to its caller.
     private static Object guard(RaftServer server, Division replica, Method method, Object request) throws IOException {
-        if (!(replica.getStateMachine() instanceof Followed followed)) {
+        if (!(replica.getStateMachine() instanceof ReplicationHooks hooks)) {
             return invoke(server, method, request);
         }
-        if (!followed.isTakingRequests()) {
+        if (!hooks.isTakingRequests()) {
             throw new IOException("the log of replica %s is not open".formatted(server.getId()));
         }
         if (request instanceof AppendEntriesRequestProto sent
                 && method.getName().equals("appendEntriesAsync")) {
-            return append(server, replica, followed.appends(), sent);
+            return append(server, replica, hooks.appends(), sent);
         }
         if (request instanceof StartLeaderElectionRequestProto
                 || (request instanceof RequestVoteRequestProto vote && !vote.getPreVote())) {
-            return followed.appends().whenLogIsComplete(() -> invoke(server, method, request));
+            return hooks.appends().whenLogIsComplete(() -> invoke(server, method, request));
         }
         Object answer = invoke(server, method, request);
         if (answer instanceof InstallSnapshotReplyProto reply
                 && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-            followed.appends().snapshotInstalled();
+            hooks.appends().snapshotInstalled();
         }
         return answer;
     }
 
     private static CompletableFuture<AppendEntriesReplyProto> append(
-            RaftServer server, Division replica, AppendsInTurn appends, AppendEntriesRequestProto sent)
+            RaftServer server, Division replica, AppendSequencer appends, AppendEntriesRequestProto sent)
             throws IOException {
         if (sent.getEntriesCount() == 0) {
             return appends.append(server, replica, sent);
@@ -91,7 +91,7 @@ public final class GuardedServer {
         AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
                 ? owner.largeContents().keep(sent)
                 : sent;
-        return replica instanceof Payloads.Keeper keeper && keeper.isKeepingPayloads() ? Payloads.apart(rest) : rest;
+        return replica instanceof Payloads.StoragePolicy keeper && keeper.isKeepingPayloads() ? Payloads.separated(rest) : rest;
     }
 
     private static Object invoke(RaftServer server, Method method, Object... arguments) throws IOException {
@@ -107,7 +107,7 @@ public final class GuardedServer {
 
     private static Division recipient(RaftServer server, RaftRpcRequestProto head) throws IOException {
         RaftPeerId self = server.getId();
-        if (!PieceByPiece.isFor(head.getReplyId(), self.toByteString())) {
+        if (!ChunkedEntrySender.isFor(head.getReplyId(), self.toByteString())) {
             throw new IOException("replica %s is gone; %s is at its address now"
                     .formatted(head.getReplyId().toStringUtf8(), self));
         }

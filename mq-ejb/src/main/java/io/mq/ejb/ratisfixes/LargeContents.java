@@ -16,14 +16,14 @@ public interface LargeContents {
     }
 
     /** Returns whether a log entry is a placeholder for large content. */
-    boolean isStandIn(LogEntryProto logged);
+    boolean isPlaceholder(LogEntryProto logged);
 
     /**
      * Returns the placeholder entry with one chunk of its content attached.
      *
      * @param offset the byte offset of the chunk within the content
      */
-    LogEntryProto withPiece(LogEntryProto standIn, int offset) throws IOException;
+    LogEntryProto withPiece(LogEntryProto placeholder, int offset) throws IOException;
 
     /** Returns the offset of the next chunk, or 0 if the given chunk is the last. */
     int nextOffset(LogEntryProto withPiece);

@@ -38,7 +38,7 @@ public final class Payloads {
     private static final ByteString BALLAST = newBallast();
 
     /** A state machine that can store payloads separately. */
-    public interface Keeper {
+    public interface StoragePolicy {
 
         /** Returns whether the payloads of new entries are stored separately. */
         boolean isKeepingPayloads();
@@ -53,7 +53,7 @@ public final class Payloads {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    public static boolean isWorthKeepingApart(ByteString payload) {
+    public static boolean isWorthSeparating(ByteString payload) {
         return payload.size() >= BYTES_MIN && payload.size() <= BYTES_MAX;
     }
 
@@ -62,7 +62,7 @@ public final class Payloads {
         return BALLAST.substring(0, payload.size() / BALLAST_DIVISOR);
     }
 
-    public static boolean isApart(LogEntryProto logged) {
+    public static boolean isSeparate(LogEntryProto logged) {
         return logged.getStateMachineLogEntry().hasStateMachineEntry();
     }
 
@@ -74,19 +74,19 @@ public final class Payloads {
     }
 
     /** Converts a request from the leader to the stored form, in which payloads are separate from their entries. */
-    static AppendEntriesRequestProto apart(AppendEntriesRequestProto sent) {
+    static AppendEntriesRequestProto separated(AppendEntriesRequestProto sent) {
         return withEach(
                 sent,
-                entry -> isWorthKeepingApart(entry.getStateMachineLogEntry().getLogData()),
-                Payloads::setApart);
+                entry -> isWorthSeparating(entry.getStateMachineLogEntry().getLogData()),
+                Payloads::separate);
     }
 
     /** Converts a request built from the leader's log to the network form, in which entries contain their payloads. */
     static AppendEntriesRequestProto whole(AppendEntriesRequestProto logged) {
-        return withEach(logged, Payloads::isApart, Payloads::makeWhole);
+        return withEach(logged, Payloads::isSeparate, Payloads::makeWhole);
     }
 
-    private static void setApart(StateMachineLogEntryProto.Builder content) {
+    private static void separate(StateMachineLogEntryProto.Builder content) {
         ByteString payload = content.getLogData();
         content.setLogData(ballast(payload))
                 .setStateMachineEntry(StateMachineEntryProto.newBuilder().setStateMachineData(payload));

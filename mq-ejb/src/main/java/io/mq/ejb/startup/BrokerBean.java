@@ -16,7 +16,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
 import io.mq.core.session.Audit;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
@@ -117,7 +117,7 @@ public class BrokerBean {
                     broker,
                     SessionConfig.from(configuration),
                     tls.peers()::isNode,
-                    singleSignOn.<OtherUsers>map(users -> users).orElseGet(this::containerUsers),
+                    singleSignOn.<ExternalUsers>map(users -> users).orElseGet(this::containerUsers),
                     audit(),
                     SessionPlatform.real());
             FirstAdministrator.admit(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
@@ -160,10 +160,10 @@ public class BrokerBean {
      * called through a contextual proxy that provides JNDI and CDI.
      */
     @SuppressWarnings("BanJNDI") // The name is constant. Injection would start the service even without stores.
-    private OtherUsers containerUsers() {
+    private ExternalUsers containerUsers() {
         // Check for a store, because the container provides a handler even if the application has no store.
         if (beans.select(IdentityStore.class).isUnsatisfied()) {
-            return OtherUsers.NONE;
+            return ExternalUsers.NONE;
         }
         try {
             ContextService context = InitialContext.doLookup("java:comp/DefaultContextService");

@@ -2,7 +2,7 @@ package io.mq.ejb.startup;
 
 import io.mq.core.access.Subject;
 import io.mq.core.session.Identity;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import jakarta.security.enterprise.credential.UsernamePasswordCredential;
 import jakarta.security.enterprise.identitystore.CredentialValidationResult;
 import jakarta.security.enterprise.identitystore.CredentialValidationResult.Status;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Authenticates users against the application's Jakarta EE identity stores. A user's groups become mq roles. */
-final class ContainerUsers implements OtherUsers {
+final class ContainerUsers implements ExternalUsers {
 
     /**
      * How long an authentication stays valid. A store does not report deleted users, so this bounds how long their open

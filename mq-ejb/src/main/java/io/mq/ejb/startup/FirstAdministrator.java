@@ -3,7 +3,7 @@ package io.mq.ejb.startup;
 import io.mq.core.access.Role;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -124,7 +124,7 @@ final class FirstAdministrator {
 
     /** Stores the user. First raises the feature level if the data is from a version without users. */
     private CompletableFuture<Boolean> put(Expected expected) {
-        CompletableFuture<?> ready = broker.status().featureLevel() < Levels.SECURITY
+        CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY
                 ? broker.cluster().upgrade()
                 : CompletableFuture.completedFuture(null);
         return ready.thenCompose(done -> broker.accessEntries().put(user.toEntry(), expected));

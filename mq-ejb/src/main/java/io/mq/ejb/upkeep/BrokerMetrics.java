@@ -5,7 +5,7 @@ import io.mq.core.broker.BrokerListener;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Account;
 import io.mq.core.session.Sessions;
-import io.mq.core.session.SignInFigures;
+import io.mq.core.session.SignInMetrics;
 import io.mq.core.session.Usage;
 import io.mq.core.tls.NodeTls;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -88,7 +88,7 @@ public final class BrokerMetrics implements BrokerListener {
     }
 
     /**
-     * Registers the certificates' expiry and renewal times. {@link ClusterSnapshots} reports the expiry of the cluster
+     * Registers the certificates' expiry and renewal times. {@link ClusterMetricSnapshots} reports the expiry of the cluster
      * certificate.
      */
     public void addCertificatesOf(NodeTls tls) {
@@ -119,10 +119,10 @@ public final class BrokerMetrics implements BrokerListener {
 
     /** Registers the authentication, authorization and per-user traffic metrics. */
     public void addSignInsOf(Sessions sessions) {
-        SignInFigures figures = sessions.figures();
-        counter("mq_anonymous_calls", "Calls without credentials while sign-in is optional.", figures::anonymousCalls);
-        counter("mq_failed_sign_ins", "Calls whose credentials were rejected.", figures::failures);
-        counter("mq_refused_operations", "Operations denied by access control.", figures::refusals);
+        SignInMetrics statistics = sessions.metrics();
+        counter("mq_anonymous_calls", "Calls without credentials while sign-in is optional.", statistics::anonymousCalls);
+        counter("mq_failed_sign_ins", "Calls whose credentials were rejected.", statistics::failures);
+        counter("mq_refused_operations", "Operations denied by access control.", statistics::refusals);
         perUser("mq_user_published_bytes", "Bytes that a user has published to this node.", sessions, Account::published);
         perUser("mq_user_consumed_bytes", "Bytes that a user has read from this node.", sessions, Account::consumed);
     }
@@ -161,7 +161,7 @@ public final class BrokerMetrics implements BrokerListener {
     }
 
     @Override
-    public void roundForced(int commands, int bytes, long placed, long forceNanos) {
+    public void groupCommitSynced(int commands, int bytes, long placed, long forceNanos) {
         forceSeconds.observe(forceNanos / NANOS_PER_SECOND);
         journalCommands.inc(commands);
         journalBytes.inc(bytes);

@@ -3,11 +3,11 @@ package io.mq.ejb.upkeep;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.EncryptionStatus;
-import io.mq.core.broker.ForwardedFigures;
+import io.mq.core.broker.ForwardingCounters;
 import io.mq.core.broker.GroupDescription;
 import io.mq.core.broker.GroupDescription.GroupPartition;
 import io.mq.core.broker.TopicDescription;
-import io.mq.core.broker.TopicFigures;
+import io.mq.core.broker.TopicCounters;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.overview.GroupSample;
@@ -46,7 +46,7 @@ final class StatusCollector implements MultiCollector {
         addMemory(all);
         addTopics(all);
         addGroups(all);
-        broker.status().cluster().ifPresent(cluster -> ClusterSnapshots.add(cluster, all));
+        broker.status().cluster().ifPresent(cluster -> ClusterMetricSnapshots.add(cluster, all));
         return new MetricSnapshots(all);
     }
 
@@ -92,7 +92,7 @@ final class StatusCollector implements MultiCollector {
                 encryption.formerKeys()));
         all.add(counter(
                 "mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
-        ForwardedFigures forwarded = status.figures().forwarded();
+        ForwardingCounters forwarded = status.counters().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
     }
@@ -127,16 +127,16 @@ final class StatusCollector implements MultiCollector {
         all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));
         all.add(topicGauge(
                 "mq_topic_scheduled_messages", "Scheduled messages that are not due yet.", topics, TopicDescription::scheduled));
-        all.add(topicCounter("mq_topic_published_messages", "Messages published.", topics, TopicFigures::publishedMessages));
-        all.add(topicCounter("mq_topic_published_bytes", "Bytes published.", topics, TopicFigures::publishedBytes));
+        all.add(topicCounter("mq_topic_published_messages", "Messages published.", topics, TopicCounters::publishedMessages));
+        all.add(topicCounter("mq_topic_published_bytes", "Bytes published.", topics, TopicCounters::publishedBytes));
         all.add(topicCounter(
-                "mq_topic_delivered_messages", "Messages delivered to consumers.", topics, TopicFigures::deliveredMessages));
-        all.add(topicCounter("mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicFigures::deliveredBytes));
+                "mq_topic_delivered_messages", "Messages delivered to consumers.", topics, TopicCounters::deliveredMessages));
+        all.add(topicCounter("mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicCounters::deliveredBytes));
         all.add(topicCounter(
                 "mq_topic_unreadable_messages",
                 "Messages skipped because they cannot be decoded, once per reader.",
                 topics,
-                TopicFigures::unreadableMessages));
+                TopicCounters::unreadableMessages));
     }
 
     private void addGroups(List<MetricSnapshot> all) {
@@ -144,7 +144,7 @@ final class StatusCollector implements MultiCollector {
                 GaugeSnapshot.builder().name("mq_group_lag_messages").help("Retained messages that the group has not committed or settled.");
         GaugeSnapshot.Builder members =
                 GaugeSnapshot.builder().name("mq_group_members").help("Current members.");
-        QueueSnapshots queues = new QueueSnapshots();
+        QueueMetricSnapshots queues = new QueueMetricSnapshots();
         for (String name : broker.groups().names()) {
             try {
                 GroupDescription group = broker.groups().describe(name);
@@ -227,13 +227,13 @@ final class StatusCollector implements MultiCollector {
     }
 
     private CounterSnapshot topicCounter(
-            String name, String help, List<TopicDescription> topics, ToLongFunction<TopicFigures> value) {
+            String name, String help, List<TopicDescription> topics, ToLongFunction<TopicCounters> value) {
         CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
         for (TopicDescription topic : topics) {
-            TopicFigures figures = broker.status().figures().of(topic.topic());
+            TopicCounters statistics = broker.status().counters().of(topic.topic());
             counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                     .labels(labelsOf(topic))
-                    .value((double) value.applyAsLong(figures))
+                    .value((double) value.applyAsLong(statistics))
                     .build());
         }
         return counter.build();

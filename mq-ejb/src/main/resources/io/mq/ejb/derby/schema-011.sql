@@ -20,7 +20,7 @@ CREATE TABLE backlog_page (
   PRIMARY KEY (group_name, topic_id, partition_no, page_no)
 );
 
--- As io.mq.core.state.Timetable writes them.
+-- As io.mq.core.state.DelayIndex writes them.
 CREATE TABLE timetable_page (
   group_name   VARCHAR(249) NOT NULL,
   topic_id     INT          NOT NULL,

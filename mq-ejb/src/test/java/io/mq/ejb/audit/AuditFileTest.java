@@ -41,7 +41,7 @@ class AuditFileTest {
     }
 
     @Test
-    void takesNoMoreRoomThanItMay() throws IOException {
+    void staysWithinItsSizeLimit() throws IOException {
         try (AuditFile audit = AuditFile.open(root, 100_000)) {
             for (int i = 0; i < 2_000; i++) {
                 audit.add(event("user", "topic 'number " + i + "'"));

@@ -133,7 +133,7 @@ class ClusterOperationsTest {
 
     private void awaitRemoved(String nodeId) {
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(cluster.node(nodeId).seat().problems())
+                .untilAsserted(() -> assertThat(cluster.node(nodeId).clusterNode().problems())
                         .singleElement()
                         .asString()
                         .contains("was removed"));
@@ -226,13 +226,13 @@ class ClusterOperationsTest {
         String leader = leader();
         // The third node is the coordinator, and sees all nodes.
         String follower = leader.equals("n3") ? "n2" : "n3";
-        ClusterNode seat = cluster.node(follower).seat();
+        ClusterNode clusterNode = cluster.node(follower).clusterNode();
         long term = shardAt(follower).term();
         cluster.hide(leader, follower);
         await().during(Duration.ofSeconds(1))
                 .atMost(SOON)
-                .until(() -> seat.figures().presentNodes() == 2
-                        && seat.leadership(0)
+                .until(() -> clusterNode.statistics().presentNodes() == 2
+                        && clusterNode.leadership(0)
                                 .otherLeader()
                                 .filter(other -> other.nodeId().equals(leader))
                                 .isPresent());
@@ -243,7 +243,7 @@ class ClusterOperationsTest {
     void nodeThatSeesTheLeaderDoesNotStandForElection() throws IOException {
         String follower = follower();
         ShardStatus before = shardAt(follower);
-        cluster.ask(follower, new NodeRequest.Stand("0", before.leader().orElseThrow()));
+        cluster.ask(follower, new NodeRequest.StartElection("0", before.leader().orElseThrow()));
         await().during(Duration.ofSeconds(2)).atMost(SOON).untilAsserted(() -> {
             assertThat(shardAt(follower).term()).isEqualTo(before.term());
             assertThat(shardAt(follower).leader()).isEqualTo(before.leader());
@@ -310,9 +310,9 @@ class ClusterOperationsTest {
         Sampler sampler = cluster.node(asked).broker().sampler();
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             cluster.publish("m");
-            Broker home = cluster.leader().broker();
-            if (home.status().subscriptions() == 0) {
-                home.consumers()
+            Broker groupCoordinator = cluster.leader().broker();
+            if (groupCoordinator.status().subscriptions() == 0) {
+                groupCoordinator.consumers()
                         .subscribe(
                                 new SubscribeRequest(
                                         "orders", "g", "c", "test", OptionalInt.empty(), StartPosition.EARLIEST),

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.broker.BrokerHealth;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterDescription.Role;
-import io.mq.core.cluster.ClusterFigures;
-import io.mq.core.command.Levels;
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.state.FeatureLevel;
@@ -40,10 +40,10 @@ class DivergedReplicaTest {
             NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
             cluster.publish("before");
             await().atMost(SOON).ignoreExceptions().until(() -> {
-                cluster.ask(cluster.leader().seat().nodeId(), new NodeRequest.RaiseLevel("0", Levels.NEWEST));
-                return NODES.stream().allMatch(node -> cluster.node(node).seat().isMember());
+                cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.RaiseLevel("0", FeatureLevels.NEWEST));
+                return NODES.stream().allMatch(node -> cluster.node(node).clusterNode().isMember());
             });
-            await().atMost(SOON).until(() -> figures(cluster, "n3").confirmedIndex() > 0);
+            await().atMost(SOON).until(() -> statistics(cluster, "n3").confirmedIndex() > 0);
 
             cluster.stop("n3");
             changeChecksum(directory.resolve("n3"));
@@ -52,28 +52,28 @@ class DivergedReplicaTest {
 
             // While a healthy replica lags, the other two report a mismatch, possibly at another index.
             awaitBarred(cluster, "the replica of shard 0 has diverged");
-            assertThat(figures(cluster, "n3").mismatchIndex()).isPositive();
+            assertThat(statistics(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"
-                    .formatted(figures(cluster, "n3").mismatchIndex());
+                    .formatted(statistics(cluster, "n3").mismatchIndex());
             awaitBarred(cluster, problem);
             await().atMost(SOON).untilAsserted(() -> {
-                assertThat(figures(cluster, "n1").mismatchIndex()).isZero();
-                assertThat(figures(cluster, "n2").mismatchIndex()).isZero();
+                assertThat(statistics(cluster, "n1").mismatchIndex()).isZero();
+                assertThat(statistics(cluster, "n2").mismatchIndex()).isZero();
             });
 
-            long term = figures(cluster, "n1").term();
+            long term = statistics(cluster, "n1").term();
             String peer = PropertiesFile.read(new NioDisk(), directory.resolve("n3/cluster.properties"))
                     .getProperty("peer-id");
             // The handover fails if the replica steps down before the old leader has heard from it.
             await().atMost(SOON).ignoreExceptions().until(() -> {
-                if (figures(cluster, "n1").term() == term) {
-                    cluster.ask(cluster.leader().seat().nodeId(), new NodeRequest.HandOver("0", peer));
+                if (statistics(cluster, "n1").term() == term) {
+                    cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.HandOver("0", peer));
                 }
                 return true;
             });
             await().atMost(SOON)
                     .until(() -> Stream.of("n1", "n2")
-                            .map(node -> figures(cluster, node))
+                            .map(node -> statistics(cluster, node))
                             .anyMatch(shard -> shard.role() == Role.LEADER && shard.term() > term));
 
             cluster.stopAll();
@@ -82,8 +82,8 @@ class DivergedReplicaTest {
         }
     }
 
-    private static ClusterFigures.Shard figures(LocalCluster cluster, String node) {
-        return cluster.node(node).seat().figures().shards().get(0);
+    private static ClusterStatistics.Shard statistics(LocalCluster cluster, String node) {
+        return cluster.node(node).clusterNode().statistics().shards().get(0);
     }
 
     private static void awaitBarred(LocalCluster cluster, String problem) {

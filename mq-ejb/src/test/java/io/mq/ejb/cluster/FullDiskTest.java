@@ -22,7 +22,7 @@ class FullDiskTest {
     @Test
     void anotherNodeLeads() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
-            cluster.startWithoutRoom("n1", directory.resolve("n1"));
+            cluster.startWithFullDisk("n1", directory.resolve("n1"));
             for (String nodeId : List.of("n2", "n3")) {
                 cluster.start(nodeId, directory.resolve(nodeId));
             }
@@ -35,11 +35,11 @@ class FullDiskTest {
                     .failsWithin(SOON)
                     .withThrowableThat()
                     .withMessageContaining("node 'n1' has a full disk");
-            leaderThatStopsHandsOverToTheOneThatHasRoom(cluster);
+            stoppingLeaderHandsOverToTheNodeWithDiskSpace(cluster);
         }
     }
 
-    private static void leaderThatStopsHandsOverToTheOneThatHasRoom(LocalCluster cluster) throws IOException {
+    private static void stoppingLeaderHandsOverToTheNodeWithDiskSpace(LocalCluster cluster) throws IOException {
         String stopped = leader(cluster).orElseThrow();
         String other = stopped.equals("n2") ? "n3" : "n2";
         cluster.stop(stopped);

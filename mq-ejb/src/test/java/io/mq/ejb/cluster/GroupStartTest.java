@@ -69,21 +69,21 @@ class GroupStartTest {
         return await().atMost(SOON)
                 .ignoreExceptions()
                 .until(
-                        () -> home().consumers()
+                        () -> groupCoordinator().consumers()
                                 .subscribe(
                                         new SubscribeRequest("t", "g", "c", "test", OptionalInt.empty(), start),
                                         subscriber),
                         joined -> true);
     }
 
-    private Broker home() {
+    private Broker groupCoordinator() {
         return cluster.leader().broker();
     }
 
     private void publish(int partition, String payload) {
         await().atMost(SOON)
                 .ignoreExceptions()
-                .until(() -> home().publisher()
+                .until(() -> groupCoordinator().publisher()
                                 .publish(new PublishRequest(
                                         "t",
                                         OptionalInt.of(partition),
@@ -105,19 +105,19 @@ class GroupStartTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void whatNobodyCommittedIsSentByTheNextHomeOfTheGroup(int shards) throws IOException {
+    void uncommittedMessagesAreDeliveredByTheNextGroupCoordinator(int shards) throws IOException {
         start(shards);
         await().atMost(SOON)
                 .ignoreExceptions()
-                .until(() -> home().topics()
+                .until(() -> groupCoordinator().topics()
                                 .create("t", PARTITIONS, TopicConfig.DEFAULTS)
                                 .join()
                         != null);
         publishToAll("old");
-        assertThat(home().caughtUp()).succeedsWithin(SOON);
+        assertThat(groupCoordinator().caughtUp()).succeedsWithin(SOON);
         join(StartPosition.LATEST, new RecordingSubscriber(0));
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(home().groups().offsets("g", "t"))
+                .untilAsserted(() -> assertThat(groupCoordinator().groups().offsets("g", "t"))
                         .extracting(GroupPartition::position)
                         .hasSize(PARTITIONS)
                         .allMatch(position -> position.isPresent()));

@@ -47,7 +47,7 @@ final class LocalCluster implements Closeable {
     private final Map<String, HostAndPort> addresses = new TreeMap<>();
     private final Map<String, Node> running = new TreeMap<>();
 
-    record Node(ClusterNode seat, Broker broker, BrokerMetrics metrics) {}
+    record Node(ClusterNode clusterNode, Broker broker, BrokerMetrics metrics) {}
 
     private final Map<String, String> moreSettings = new TreeMap<>();
     private final int shards;
@@ -86,7 +86,7 @@ final class LocalCluster implements Closeable {
         start(nodeId, data, new NioDisk(), snapshotBytesPerSecond);
     }
 
-    void startWithoutRoom(String nodeId, Path data) {
+    void startWithFullDisk(String nodeId, Path data) {
         start(nodeId, data, new FullDisk(), SNAPSHOT_BYTES_PER_SECOND);
     }
 
@@ -108,7 +108,7 @@ final class LocalCluster implements Closeable {
         ClusterConfig plain = ClusterConfigs.plain(nodeId, address, List.copyOf(addresses.values()));
         ClusterConfig config = ClusterConfigs.withSnapshotBytesPerSecond(
                 ClusterConfigs.withShards(plain, shards), snapshotBytesPerSecond);
-        ClusterNode seat = new ClusterNode(config, network);
+        ClusterNode clusterNode = new ClusterNode(config, network);
         BrokerMetrics metrics = new BrokerMetrics();
         BrokerPlatform real = BrokerPlatform.real(metrics);
         BrokerPlatform platform = new BrokerPlatform(
@@ -119,9 +119,9 @@ final class LocalCluster implements Closeable {
                 real.newNodeId(),
                 real.listener(),
                 real.leadership());
-        Broker broker = Broker.open(config(data, moreSettings), platform, TemplateCheckpointStore::new, seat);
+        Broker broker = Broker.open(config(data, moreSettings), platform, TemplateCheckpointStore::new, clusterNode);
         metrics.addStatusOf(broker);
-        running.put(nodeId, new Node(seat, broker, metrics));
+        running.put(nodeId, new Node(clusterNode, broker, metrics));
     }
 
     private static BrokerConfig config(Path data, Map<String, String> more) {
@@ -149,7 +149,7 @@ final class LocalCluster implements Closeable {
 
     private static void stop(Node node) throws IOException {
         node.broker.close();
-        node.seat.close();
+        node.clusterNode.close();
     }
 
     /** Removes a node from another node's view. Raft traffic between them is unaffected. */

@@ -1,6 +1,6 @@
 package io.mq.ejb.cluster;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         @Override
         public void announce(NodeInfo info) {
             self = info;
-            tellAll();
+            notifyNodes();
         }
 
         @Override
@@ -75,7 +75,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         @Override
         public void close() {
             connected.remove(this);
-            tellAll();
+            notifyNodes();
         }
     }
 
@@ -83,14 +83,14 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
     public Peers connect(ClusterConfig config, NodeInfo self, Peers.Handler handler) {
         Connected peers = new Connected(self, handler);
         connected.add(peers);
-        tellAll();
+        notifyNodes();
         return peers;
     }
 
     /** Removes a node from another node's view, in one direction only. */
     void hide(String nodeId, String from) {
         hidden.add(List.of(from, nodeId));
-        tellAll();
+        notifyNodes();
     }
 
     /** Makes a node appear to run either the first released version or the current version. */
@@ -100,7 +100,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         } else {
             old.remove(nodeId);
         }
-        tellAll();
+        notifyNodes();
     }
 
     private static NodeInfo ofTheFirstLevel(NodeInfo node) {
@@ -114,8 +114,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 node.isDraining(),
                 node.isFit(),
                 node.shards(),
-                Levels.FIRST,
-                Levels.FIRST,
+                FeatureLevels.FIRST,
+                FeatureLevels.FIRST,
                 node.masterKeys());
     }
 
@@ -137,7 +137,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void tellAll() {
+    private void notifyNodes() {
         connected.forEach(each -> each.handler.changed());
     }
 

@@ -1,7 +1,7 @@
 package io.mq.ejb.cluster;
 
 import io.mq.core.cluster.NodeAddresses;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,7 +11,7 @@ public final class NodeInfos {
     private NodeInfos() {}
 
     public static NodeInfo of(String nodeId) {
-        return withLevels(nodeId, Levels.NEWEST, Levels.FIRST);
+        return withLevels(nodeId, FeatureLevels.NEWEST, FeatureLevels.FIRST);
     }
 
     public static NodeInfo withLevels(String nodeId, int known, int reached) {
@@ -19,7 +19,7 @@ public final class NodeInfos {
     }
 
     static NodeInfo withShards(String nodeId, int shards) {
-        return of(nodeId, shards, Levels.NEWEST, Levels.FIRST);
+        return of(nodeId, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
     }
 
     private static NodeInfo of(String nodeId, int shards, int knownLevel, int reachedLevel) {

@@ -8,7 +8,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.BatchPublisher.Start;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Fetched;
-import io.mq.core.broker.ProducerOpening;
+import io.mq.core.broker.ProducerOpenRequest;
 import io.mq.core.broker.PublishRequest;
 import io.mq.core.broker.Published;
 import io.mq.core.broker.SeekRequest;
@@ -119,7 +119,7 @@ class ShardsTest {
     }
 
     @Test
-    void everyNodeTakesMessagesForEveryPartitionAndReadsWhatAnyWasTold() {
+    void everyNodePublishesToEveryPartitionAndReadsAllAcknowledgedMessages() {
         create("n1", "orders");
         for (String nodeId : NODES) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -138,7 +138,7 @@ class ShardsTest {
     void whatOneNodeSendsStaysInOrder() {
         create("n2", "lines");
         // Every publish stream starts with this call.
-        broker("n1").batchPublisher().start(ProducerOpening.of("lines", 0)).join();
+        broker("n1").batchPublisher().start(ProducerOpenRequest.of("lines", 0)).join();
         List<CompletableFuture<Published>> sent = new ArrayList<>();
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -179,11 +179,11 @@ class ShardsTest {
     }
 
     @Test
-    void producersWithANumberHaveOneLifeInAllShards() {
+    void idempotentProducersHaveOneEpochInAllShards() {
         create("n1", "numbered");
         Start first = broker("n1")
                 .batchPublisher()
-                .start(ProducerOpening.of("numbered", 7))
+                .start(ProducerOpenRequest.of("numbered", 7))
                 .join();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(publishNumbered("n2", partition, first.producer().epoch(), 0)
@@ -197,7 +197,7 @@ class ShardsTest {
         }
         Start second = broker("n3")
                 .batchPublisher()
-                .start(ProducerOpening.of("numbered", 7))
+                .start(ProducerOpenRequest.of("numbered", 7))
                 .join();
         assertThat(second.producer().epoch()).isGreaterThan(first.producer().epoch());
         assertThat(second.producer().nextSequences())
@@ -223,23 +223,23 @@ class ShardsTest {
     @Test
     void groupsMoveAndCommitInAllShards() {
         create("n1", "grouped");
-        String home = leaderOf(0);
+        String groupCoordinator = leaderOf(0);
         // A server forwards topic creation to this node. The test bypasses that, so the node must catch up first.
-        assertThat(broker(home).caughtUp()).succeedsWithin(SOON);
+        assertThat(broker(groupCoordinator).caughtUp()).succeedsWithin(SOON);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             publish("n1", "grouped", partition, "one").join();
-            assertThat(broker(home).groups().commit("g", "grouped", partition, 1, ""))
+            assertThat(broker(groupCoordinator).groups().commit("g", "grouped", partition, 1, ""))
                     .succeedsWithin(SOON);
         }
-        assertThat(broker(home).groups().describe("g").partitions())
+        assertThat(broker(groupCoordinator).groups().describe("g").partitions())
                 .hasSize(PARTITIONS)
                 .allSatisfy(each -> assertThat(each.committed()).hasValue(1));
-        assertThat(broker(home)
+        assertThat(broker(groupCoordinator)
                         .groups()
                         .seek(new SeekRequest("g", "grouped", OptionalInt.empty(), StartPosition.EARLIEST, false)))
                 .succeedsWithin(SOON)
                 .satisfies(sought -> assertThat(sought).hasSize(PARTITIONS));
-        assertThat(broker(home).groups().delete("g")).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(broker(groupCoordinator).groups().delete("g")).succeedsWithin(SOON).isEqualTo(true);
     }
 
     @Test

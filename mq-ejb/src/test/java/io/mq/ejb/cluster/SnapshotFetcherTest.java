@@ -32,7 +32,7 @@ class SnapshotFetcherTest {
     }
 
     @Test
-    void failureIsToldAfterAPause() {
+    void failureIsReportedAfterAPause() {
         long start = System.nanoTime();
 
         assertThatThrownBy(fetcher.fetch("n1", null, Runnable::run)::join).hasRootCauseMessage(ALONE);

@@ -54,7 +54,7 @@ class StalledReplicaTest {
         cluster.start("n3", directory.resolve("n3"));
         await().atMost(SOON)
                 .until(() -> List.of("n1", "n2", "n3").stream()
-                        .allMatch(node -> cluster.node(node).seat().isMember()));
+                        .allMatch(node -> cluster.node(node).clusterNode().isMember()));
         return cluster.node("n1").broker();
     }
 
@@ -82,8 +82,8 @@ class StalledReplicaTest {
                 new LogEnd(1, 100),
                 Map.of("behind.1", 99L, "observer.1", 100L, "complete.1", 100L));
 
-        assertThat(ShardUpkeep.successor(unsuitable, status)).isEmpty();
-        assertThat(ShardUpkeep.successor(List.of(NodeInfos.of("behind"), complete), status))
+        assertThat(ReplicaMaintenance.successor(unsuitable, status)).isEmpty();
+        assertThat(ReplicaMaintenance.successor(List.of(NodeInfos.of("behind"), complete), status))
                 .contains(complete);
     }
 

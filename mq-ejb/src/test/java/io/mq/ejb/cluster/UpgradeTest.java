@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.ClusterDescription;
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.io.IOException;
@@ -48,8 +48,8 @@ class UpgradeTest {
 
     @Test
     void levelRisesOnlyOnceAllNodesKnowIt() {
-        assertThat(cluster.describe().featureLevel()).isEqualTo(Levels.FIRST);
-        assertThat(cluster.describe().featureLevelKnown()).isEqualTo(Levels.NEWEST);
+        assertThat(cluster.describe().featureLevel()).isEqualTo(FeatureLevels.FIRST);
+        assertThat(cluster.describe().featureLevelKnown()).isEqualTo(FeatureLevels.NEWEST);
         assertThat(refusalOfUpgrade().reason()).isEqualTo(Reason.NODE_NOT_READY);
         assertThat(refusalOfUpgrade()).hasMessageContaining("'n3'");
 
@@ -58,7 +58,7 @@ class UpgradeTest {
 
         for (String nodeId : List.of("n1", "n2", "n3")) {
             await().atMost(SOON)
-                    .until(() -> cluster.node(nodeId).broker().status().featureLevel() == Levels.NEWEST);
+                    .until(() -> cluster.node(nodeId).broker().status().featureLevel() == FeatureLevels.NEWEST);
         }
         cluster.publish("after");
     }
@@ -77,7 +77,7 @@ class UpgradeTest {
                         .filteredOn(node -> node.nodeId().equals("n3"))
                         .flatExtracting(ClusterDescription.Node::problems)
                         .anySatisfy(problem -> assertThat(problem).contains("supports only levels up to 1")));
-        assertThat(cluster.node("n3").seat().isMember()).isFalse();
+        assertThat(cluster.node("n3").clusterNode().isMember()).isFalse();
         cluster.publish("after");
     }
 
@@ -85,7 +85,7 @@ class UpgradeTest {
         await().atMost(SOON)
                 .ignoreExceptions()
                 .until(() ->
-                        cluster.node("n1").broker().cluster().upgrade().join().featureLevel() == Levels.NEWEST);
+                        cluster.node("n1").broker().cluster().upgrade().join().featureLevel() == FeatureLevels.NEWEST);
     }
 
     private BrokerException refusalOfUpgrade() {

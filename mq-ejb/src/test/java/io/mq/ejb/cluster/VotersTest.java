@@ -78,9 +78,9 @@ class VotersTest {
             assertThat(Collections.max(votes.values()) - Collections.min(votes.values()))
                     .as("%s", votes)
                     .isLessThanOrEqualTo(1);
-            assertThat(nodes).allMatch(node -> cluster.node(node).seat().isMember());
+            assertThat(nodes).allMatch(node -> cluster.node(node).clusterNode().isMember());
             assertThat(nodes)
-                    .flatMap(node -> cluster.node(node).seat().problems())
+                    .flatMap(node -> cluster.node(node).clusterNode().problems())
                     .isEmpty();
         });
     }

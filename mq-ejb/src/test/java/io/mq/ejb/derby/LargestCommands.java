@@ -2,11 +2,11 @@ package io.mq.ejb.derby;
 
 import io.mq.batch.BatchCipher;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.SealedBatch;
+import io.mq.batch.EncryptedBatch;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Bound;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
 import io.mq.core.access.Subject;
@@ -34,8 +34,8 @@ import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.Want;
-import io.mq.core.command.Levels;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PaddingCommand;
@@ -47,14 +47,14 @@ import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.Verb;
-import io.mq.core.command.SettleCommand.Verdict;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lane;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.ModifiedUtf8;
 import io.mq.core.message.Names;
@@ -66,7 +66,7 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.seal.GivenKey;
+import io.mq.core.seal.ConfiguredKey;
 import io.mq.core.seal.Keyring;
 import io.mq.core.seal.MasterKey;
 import io.mq.core.state.GroupOffset;
@@ -110,7 +110,7 @@ final class LargestCommands {
 
     static final String LARGEST_PAYLOAD = "m".repeat(8 << 20);
     static final PartitionId LARGEST_APPENDED = new PartitionId(1, 1);
-    static final PartitionId LARGEST_SCHEDULED = LARGEST_APPENDED.side(Lane.HOUR);
+    static final PartitionId LARGEST_SCHEDULED = LARGEST_APPENDED.side(SideLogKind.HOUR);
 
     private static final RetryPolicy RETRIES = RetryPolicy.DEFAULTS;
 
@@ -126,7 +126,7 @@ final class LargestCommands {
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
 
     /** Contains the master key that the commands refer to. */
-    static final Keyring KEYRING = new Keyring(List.of(new GivenKey(new PlainMasterKey(), 1, false)), new Random(1));
+    static final Keyring KEYRING = new Keyring(List.of(new ConfiguredKey(new PlainMasterKey(), 1, false)), new Random(1));
 
     private static final class PlainMasterKey implements MasterKey {
 
@@ -200,7 +200,7 @@ final class LargestCommands {
 
     private void addTopics() {
         add(
-                new RaiseLevelCommand(Levels.NEWEST),
+                new RaiseLevelCommand(FeatureLevels.NEWEST),
                 new BarrierCommand(),
                 new PaddingCommand(),
                 new CreateTopicCommand(name(), 1, CONFIG, SEGMENT_BYTES_MAX, NOW),
@@ -257,9 +257,9 @@ final class LargestCommands {
                 .toList();
         Lease lease = new Lease(
                 Long.MIN_VALUE, Long.MIN_VALUE, name(), Duration.ofHours(12).toMillis());
-        List<Verdict> verdicts = LongStream.range(1, MESSAGES)
-                .mapToObj(offset -> new Verdict(
-                        offset, lease.id(), Verb.PARK, Optional.empty(), Packer.asStored(text(REASON_CHARS_MAX))))
+        List<MessageSettlement> verdicts = LongStream.range(1, MESSAGES)
+                .mapToObj(offset -> new MessageSettlement(
+                        offset, lease.id(), SettlementAction.PARK, Optional.empty(), Packer.asStored(text(REASON_CHARS_MAX))))
                 .toList();
         add(
                 new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),
@@ -269,13 +269,13 @@ final class LargestCommands {
                         MILLIS,
                         RETRIES,
                         new Admission(0, MESSAGES, arrivals),
-                        List.of(new Want(lease, MESSAGES, Integer.MAX_VALUE, 0, true, true))),
+                        List.of(new LeaseDemand(lease, MESSAGES, Integer.MAX_VALUE, 0, true, true))),
                 new SettleCommand(queue, MILLIS, RETRIES, verdicts),
                 new CopyMessagesCommand(
                         queue,
                         CopyMessagesCommand.Purpose.KEEP,
                         List.of(new CopyMessagesCommand.Source(1, new Place(PARTITION, 1), MANY)),
-                        PARTITION.side(Lane.KEPT),
+                        PARTITION.side(SideLogKind.KEPT),
                         batch(1)),
                 new RedriveCommand(
                         queue,
@@ -287,7 +287,7 @@ final class LargestCommands {
     }
 
     private void addSchedule() {
-        PartitionId side = PARTITION.side(Lane.HOUR);
+        PartitionId side = PARTITION.side(SideLogKind.HOUR);
         add(
                 new ScheduleCommand(side, MILLIS + 1, batch(MESSAGES)),
                 new StoreDueTimesCommand(side, 0, batch(1)),
@@ -313,7 +313,7 @@ final class LargestCommands {
                         AccessToken.of("mq_secret", user.name(), subject(), NOW, Optional.of(NOW), limits)
                                 .toEntry(),
                         new AccessRule(true, Subject.role(subject()), permission).toEntry(),
-                        new Quota(Subject.role(subject()), Map.of(Bound.TOPICS, Long.MAX_VALUE)).toEntry(),
+                        new Quota(Subject.role(subject()), Map.of(QuotaLimit.TOPICS, Long.MAX_VALUE)).toEntry(),
                         new TopicCreator(name(), user.name()).toEntry(),
                         deleted)
                 .forEach(entry -> add(new PutAccessEntryCommand(entry, PutAccessEntryCommand.Expected.ANYTHING)));
@@ -324,12 +324,12 @@ final class LargestCommands {
         // The state neither encrypts nor decrypts.
         BatchCipher none = new BatchCipher() {
             @Override
-            public void seal(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+            public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
                 System.arraycopy(source, from, target, at, length);
             }
 
             @Override
-            public void open(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+            public void decrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
                 throw new UnsupportedOperationException();
             }
         };
@@ -337,6 +337,6 @@ final class LargestCommands {
         add(
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
-                new AppendCommand(PARTITION, SealedBatch.seal(batch(MESSAGES), 1, 0, key.id(), none)));
+                new AppendCommand(PARTITION, EncryptedBatch.encrypt(batch(MESSAGES), 1, 0, key.id(), none)));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.command.Levels;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.ejb.LoopbackPorts;
@@ -271,8 +271,8 @@ class JGroupsPeersTest {
         Logger logger = Logger.getLogger(JGroupsPeers.class.getName());
         logger.addHandler(log);
         try {
-            Peers upgraded = connect(0, NodeInfos.withLevels("n0", Levels.NEWEST, Levels.NEWEST));
-            Peers old = connect(1, NodeInfos.withLevels("n1", Levels.FIRST, Levels.FIRST));
+            Peers upgraded = connect(0, NodeInfos.withLevels("n0", FeatureLevels.NEWEST, FeatureLevels.NEWEST));
+            Peers old = connect(1, NodeInfos.withLevels("n1", FeatureLevels.FIRST, FeatureLevels.FIRST));
             awaitNodes(old, "n0", "n1");
             awaitNodes(upgraded, "n0", "n1");
         } finally {

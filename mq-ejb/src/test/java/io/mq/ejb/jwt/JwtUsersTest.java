@@ -10,7 +10,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Identity;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ class JwtUsersTest {
         users = new JwtUsers(
                 new JwtConfig(keys, "https://sso", "mq", "preferred_username", rolesClaim),
                 source,
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 () -> NOW);
         await().atMost(LOAD_TIMEOUT.multipliedBy(3))
                 .until(() -> !source.current().keys().isEmpty());

@@ -99,7 +99,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void othersTakeOverTheCheckpointAndBecomeReplicas() throws IOException {
+    void othersFetchASnapshotAndBecomeReplicas() throws IOException {
         Fetching fetching = new Fetching();
         fetching.failures.set(1);
         Replica second = group.start("b", LogPosition.START, fetching);
@@ -119,7 +119,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void replicaThatLostItsDataIsReplacedByItsNextLife() throws IOException {
+    void replicaThatLostItsDataRejoinsWithANewPeerId() throws IOException {
         group.join(group.start("b", LogPosition.START, new Fetching()));
         group.join(group.start("c.1", LogPosition.START, new Fetching()));
         Replica lost = group.running().stream()
@@ -138,7 +138,7 @@ class GrowingGroupTest {
 
     /** The leader sees the former replica as unresponsive until its replacement has caught up. */
     @Test
-    void nextLifeAtTheAddressOfTheFormerOneTakesItsPlace() throws IOException {
+    void newPeerAtTheSameAddressReplacesTheFormerOne() throws IOException {
         group.join(group.start("b", LogPosition.START, new Fetching()));
         Replica lost = group.start("c.1", LogPosition.START, new Fetching());
         group.join(lost);
@@ -196,7 +196,7 @@ class GrowingGroupTest {
         await().atMost(SOON).until(() -> second.shard().status().isLeading());
         assertThat(second.shard().status().matching()).containsOnlyKeys("a", "c");
         group.stop(second);
-        first.membership().standForElection("b");
+        first.membership().startElection("b");
         Replica next = group.leader();
         submit(next, "two");
         group.awaitAgreement("two");

@@ -73,15 +73,15 @@ class LargeEntriesTest {
         assertThat(entries.content(small))
                 .isEqualTo(small.getStateMachineLogEntry().getLogData());
         assertThat(entries.content(logged.getEntries(1))).isEqualTo(LARGE);
-        assertThat(entries.isStandIn(small)).isFalse();
-        assertThat(entries.isStandIn(logged.getEntries(1))).isTrue();
+        assertThat(entries.isPlaceholder(small)).isFalse();
+        assertThat(entries.isPlaceholder(logged.getEntries(1))).isTrue();
     }
 
-    private List<LogEntryProto> pieces(LogEntryProto standIn) throws IOException {
+    private List<LogEntryProto> pieces(LogEntryProto placeholder) throws IOException {
         List<LogEntryProto> pieces = new ArrayList<>();
         int offset = 0;
         do {
-            pieces.add(entries.withPiece(standIn, offset));
+            pieces.add(entries.withPiece(placeholder, offset));
             offset = entries.nextOffset(pieces.get(pieces.size() - 1));
         } while (offset > 0);
         return pieces;
@@ -89,8 +89,8 @@ class LargeEntriesTest {
 
     @Test
     void othersTakeItInPieces() throws IOException {
-        LogEntryProto standIn = kept(1);
-        List<LogEntryProto> pieces = pieces(standIn);
+        LogEntryProto placeholder = kept(1);
+        List<LogEntryProto> pieces = pieces(placeholder);
         assertThat(pieces).hasSize(3);
         SimulatedDisk another = new SimulatedDisk();
         LargeEntries follower = open(another);
@@ -101,22 +101,22 @@ class LargeEntriesTest {
         // The leader starts again from the first chunk.
         assertThat(follower.keep(request(pieces.get(0))).getEntriesList()).isEmpty();
         assertThat(follower.keep(request(pieces.get(1))).getEntriesList()).isEmpty();
-        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(standIn));
-        assertThat(follower.content(standIn)).isEqualTo(LARGE);
-        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(standIn));
+        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(placeholder));
+        assertThat(follower.content(placeholder)).isEqualTo(LARGE);
+        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(placeholder));
         assertThat(another.list(DIRECTORY)).hasSize(1);
     }
 
     @Test
     void whatHasComeDamagedIsTakenAnew() throws IOException {
-        LogEntryProto standIn = kept(1);
-        List<LogEntryProto> pieces = pieces(standIn);
+        LogEntryProto placeholder = kept(1);
+        List<LogEntryProto> pieces = pieces(placeholder);
         Path file = disk.list(DIRECTORY).get(0);
         byte[] content = disk.content(file);
         content[50] ^= 1;
         disk.setContent(file, content);
         entries = open(disk);
-        LogEntryProto damaged = entries.withPiece(standIn, 0);
+        LogEntryProto damaged = entries.withPiece(placeholder, 0);
         LargeEntries follower = open(new SimulatedDisk());
         follower.keep(request(damaged));
         follower.keep(request(pieces.get(1)));
@@ -126,26 +126,26 @@ class LargeEntriesTest {
         for (LogEntryProto piece : pieces) {
             follower.keep(request(piece));
         }
-        assertThat(follower.content(standIn)).isEqualTo(LARGE);
+        assertThat(follower.content(placeholder)).isEqualTo(LARGE);
     }
 
     /** Once the content is stored, its placeholder can become durable at any moment. */
     @Test
     void whatIsKeptSurvivesAPowerCut() throws IOException {
-        LogEntryProto standIn = kept(1);
+        LogEntryProto placeholder = kept(1);
         SimulatedDisk after = disk.afterPowerCut(Survival.NOTHING, new Random(1));
-        assertThat(open(after).content(standIn)).isEqualTo(LARGE);
+        assertThat(open(after).content(placeholder)).isEqualTo(LARGE);
     }
 
     @Test
     void whatIsDamagedIsNotApplied() throws IOException {
-        LogEntryProto standIn = kept(1);
+        LogEntryProto placeholder = kept(1);
         Path file = disk.list(DIRECTORY).get(0);
         byte[] content = disk.content(file);
         content[50] ^= 1;
         disk.setContent(file, content);
         assertThatIOException()
-                .isThrownBy(() -> entries.content(standIn))
+                .isThrownBy(() -> entries.content(placeholder))
                 .isInstanceOf(DamagedLogException.class)
                 .withMessageContaining(file.toString());
     }
@@ -177,21 +177,21 @@ class LargeEntriesTest {
     /** Simulates a node that was killed after it stored the content, but before it logged the placeholder. */
     @Test
     void whatIsFoundAndSentAgainIsKeptAsLongAsItsEntry() throws IOException {
-        LogEntryProto standIn = kept(11);
-        List<LogEntryProto> pieces = pieces(standIn);
+        LogEntryProto placeholder = kept(11);
+        List<LogEntryProto> pieces = pieces(placeholder);
         entries = open(disk);
         entries.forget(1, 10);
         for (LogEntryProto piece : pieces) {
             entries.keep(request(piece));
         }
         entries.forget(11, 11);
-        assertThat(entries.content(standIn)).isEqualTo(LARGE);
+        assertThat(entries.content(placeholder)).isEqualTo(LARGE);
         entries.forget(12, 12);
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
     @Test
-    void whatFindsNoRoomTakesNone() throws IOException {
+    void writeToAFullDiskLeavesNothingBehind() throws IOException {
         List<LogEntryProto> pieces = pieces(kept(1));
         SimulatedDisk small = new SimulatedDisk();
         small.setCapacity(LARGE.size() - 1);
@@ -217,9 +217,9 @@ class LargeEntriesTest {
 
     @Test
     void whatTheLogDoesNotTakeIsDeleted() throws IOException {
-        ByteString standIn = entries.keepProposed(client, 1, LARGE);
+        ByteString placeholder = entries.keepProposed(client, 1, LARGE);
         entries.keepProposed(client, 2, LARGE);
-        entries.appended(entry(1, standIn).getStateMachineLogEntry(), () -> 7);
+        entries.appended(entry(1, placeholder).getStateMachineLogEntry(), () -> 7);
         entries.refused(client, 1);
         assertThat(disk.list(DIRECTORY)).hasSize(2);
         entries.refused(client, 2);

@@ -48,7 +48,7 @@ class LargestEntryTest {
 
     @Test
     void reachesTheOthersAndOneThatWasAway() throws IOException {
-        try (ReplicaGroup group = ReplicaGroup.startPassingOn(directory, permitting(LARGEST), ELECTION_TIMEOUT)) {
+        try (ReplicaGroup group = ReplicaGroup.startForwarding(directory, permitting(LARGEST), ELECTION_TIMEOUT)) {
             Replica leader = group.leader();
             Replica away = group.othersThan(leader).get(0);
             group.stop(away);

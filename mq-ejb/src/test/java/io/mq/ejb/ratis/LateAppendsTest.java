@@ -117,9 +117,9 @@ class LateAppendsTest {
 
     /** Returns the first 1 MiB chunk of a 17 MiB entry. */
     private static LogEntryProto firstPiece(long term, long index) {
-        ByteString standIn = ByteString.copyFrom(
+        ByteString placeholder = ByteString.copyFrom(
                 ByteBuffer.allocate(8).putInt(17 << 20).putInt(1).flip());
-        LogEntryProto.Builder entry = entry(term, index, standIn);
+        LogEntryProto.Builder entry = entry(term, index, placeholder);
         entry.getStateMachineLogEntryBuilder()
                 .setStateMachineEntry(StateMachineEntryProto.newBuilder()
                         .setStateMachineData(ByteString.copyFrom(new byte[1 << 20])));
@@ -172,7 +172,7 @@ class LateAppendsTest {
 
         assertThatIOException().isThrownBy(() -> server.requestVote(vote)).withMessageContaining("while it appends");
         assertThatIOException()
-                .isThrownBy(() -> follower.membership().standForElection(leader))
+                .isThrownBy(() -> follower.membership().startElection(leader))
                 .withMessageContaining("while it appends");
 
         pool.complete(null);

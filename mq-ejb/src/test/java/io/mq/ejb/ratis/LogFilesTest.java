@@ -57,7 +57,7 @@ class LogFilesTest {
 
     @BeforeAll
     static void write() throws IOException {
-        RaftJournal journal = new SingleReplica(written, new LogGate(), CONFIG).open(new RecordingStateMachine());
+        RaftJournal journal = new SingleReplica(written, new FsyncGate(), CONFIG).open(new RecordingStateMachine());
         for (String text : SUBMITTED) {
             assertThat(journal.submit(command(text))).succeedsWithin(SOON);
         }
@@ -263,7 +263,7 @@ class LogFilesTest {
 
     /** A killed process leaves its writes in the page cache, and Ratis assumes that they were fsynced. */
     @Test
-    void whatTheEngineWillHoldToBeOnDiskIsForced() throws IOException {
+    void dataThatRatisAssumesDurableIsFsynced() throws IOException {
         prepareUnforced(upTo(log.length));
         assertThat(disk.afterPowerCut(Survival.NOTHING, new Random(1)).content(OPEN))
                 .startsWith(log);
@@ -291,7 +291,7 @@ class LogFilesTest {
     }
 
     @Test
-    void engineStartsWithATornLastEntryAndHasWhatIsBeforeIt(@TempDir Path directory) throws IOException {
+    void ratisStartsWithATornLastEntryAndKeepsEarlierEntries(@TempDir Path directory) throws IOException {
         int end = endOf(LONG);
         for (int torn : List.of(beginOf(LONG) + 1, beginOf(LONG) + 700, end - 1)) {
             RecordingStateMachine machine = new RecordingStateMachine();
@@ -312,6 +312,6 @@ class LogFilesTest {
     private static RaftJournal open(Path directory, byte[] content, RecordingStateMachine machine) throws IOException {
         PowerCut.copy(written, directory);
         Files.write(fileIn(directory), content);
-        return new SingleReplica(directory, new LogGate(), CONFIG).open(machine);
+        return new SingleReplica(directory, new FsyncGate(), CONFIG).open(machine);
     }
 }

@@ -15,14 +15,14 @@ class LogRetentionTest {
     }
 
     @Test
-    void whatAFollowerTakesOverIsKept() {
+    void entriesAreKeptForAFollowerThatCatchesUp() {
         assertThat(retention.release(100, Map.of("b", 100L, "c", 40L), 0)).isEqualTo(40);
         assertThat(retention.release(200, Map.of("b", 200L, "c", 150L), 0)).isEqualTo(150);
         assertThat(retention.release(300, Map.of("b", 310L, "c", 300L), 0)).isEqualTo(300);
     }
 
     @Test
-    void whoeverTakesOverNothingHoldsNobodyUp() {
+    void followerWithoutProgressDoesNotDelayPurging() {
         assertThat(retention.release(100, Map.of("b", 40L), 0)).isEqualTo(40);
         assertThat(retention.release(200, Map.of("b", 40L), 0)).isEqualTo(200);
         assertThat(retention.release(300, Map.of("b", 250L), 0)).isEqualTo(250);

@@ -45,7 +45,7 @@ class ObserverTest {
         publish("before");
         observer = group.start("d");
         group.join(observer, VOTERS);
-        upkeep(observer);
+        maintain(observer);
     }
 
     @AfterEach
@@ -61,7 +61,7 @@ class ObserverTest {
     }
 
     /** Simulates the node's periodic replica maintenance. */
-    private static void upkeep(Replica replica) throws IOException {
+    private static void maintain(Replica replica) throws IOException {
         if (replica.shard().whyToReopen().isPresent()) {
             replica.shard().reopen();
         }
@@ -69,7 +69,7 @@ class ObserverTest {
 
     private void awaitObserver(Replica replica) {
         await().atMost(SOON).until(() -> {
-            upkeep(replica);
+            maintain(replica);
             return ShardReplica.isObserver(
                             replica.node().server().getDivision(replica.node().group(SingleReplica.SHARD)))
                     && !replica.shard().isObserverByNameOnly();
@@ -125,7 +125,7 @@ class ObserverTest {
         group.awaitAgreement("with two voters");
         group.isolate(demoted);
         await().atMost(SOON).until(() -> !demoted.shard().isOpen());
-        group.mend();
+        group.restoreLinks();
         assertThat(demoted.journal().isHealthy()).isTrue();
         publish("while it is closed");
         awaitObserver(demoted);
@@ -187,10 +187,10 @@ class ObserverTest {
         assertThat(leader.membership().changeVoters(Optional.of("d"), Optional.of(away.id())))
                 .succeedsWithin(SOON);
         for (Replica other : group.othersThan(away)) {
-            CutLinks.mend(away.id(), other.id());
+            LinkFaults.restore(away.id(), other.id());
         }
         await().atMost(SOON).until(() -> !away.shard().isOpen());
-        group.mend();
+        group.restoreLinks();
         awaitObserver(away);
         assertAgreement("back");
         assertThat(away.journal().isHealthy()).isTrue();

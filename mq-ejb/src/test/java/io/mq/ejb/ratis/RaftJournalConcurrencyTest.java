@@ -30,6 +30,6 @@ class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     @Override
     protected Journal openNew(StateMachine stateMachine) throws IOException {
-        return new SingleReplica(temporary.resolve("journal" + journals++), new LogGate(), CONFIG).open(stateMachine);
+        return new SingleReplica(temporary.resolve("journal" + journals++), new FsyncGate(), CONFIG).open(stateMachine);
     }
 }

@@ -19,7 +19,7 @@ class RaftJournalContractTest extends JournalContract {
     /** Allows one entry in flight, so that later commands queue in the journal. */
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(16 << 10, 4 << 10, 10_000, 1);
 
-    private final LogGate gate = new LogGate();
+    private final FsyncGate gate = new FsyncGate();
 
     @TempDir
     private Path directory;

@@ -63,19 +63,19 @@ final class ReplicaGroup implements Closeable {
     private final Optional<LiveCertificates> certificates;
     private final Duration electionTimeout;
     private final RaftJournalConfig config;
-    private final boolean isPassingOn;
+    private final boolean isForwarding;
     private final Map<String, Replica> running = new ConcurrentSkipListMap<>();
 
     /** A running member. Its state machine has applied the log entries after its checkpoint. */
     record Replica(
             String id,
-            LogGate gate,
+            FsyncGate gate,
             RatisNode node,
             ShardReplica shard,
             ShardMembership membership,
             RaftJournal journal,
             RecordingStateMachine machine,
-            Figures figures) {
+            JournalCounts counts) {
 
         /** Returns whether all entries are either fsynced or blocked at the gate. The gate must be closed. */
         boolean isForcingNothing() throws IOException {
@@ -123,7 +123,7 @@ final class ReplicaGroup implements Closeable {
         }
 
         void reconnect(String peerId) {
-            new EngineLinks(node, shard.shard()).reconnect(peerId);
+            new RatisConnections(node, shard.shard()).reconnect(peerId);
         }
 
         DivisionInfo info() {
@@ -140,7 +140,7 @@ final class ReplicaGroup implements Closeable {
     }
 
     /** Records the statistics that a replica's journal reports. */
-    static final class Figures implements JournalListener {
+    static final class JournalCounts implements JournalListener {
 
         final AtomicLong commands = new AtomicLong();
         final AtomicLong bytes = new AtomicLong();
@@ -148,7 +148,7 @@ final class ReplicaGroup implements Closeable {
         final AtomicLong nanos = new AtomicLong();
 
         @Override
-        public void roundForced(int more, int moreBytes, long placedBytes, long forceNanos) {
+        public void groupCommitSynced(int more, int moreBytes, long placedBytes, long forceNanos) {
             throw new AssertionError("the engine forces what it writes");
         }
 
@@ -171,16 +171,16 @@ final class ReplicaGroup implements Closeable {
             Optional<LiveCertificates> certificates,
             Duration electionTimeout,
             RaftJournalConfig config,
-            boolean isPassingOn) {
+            boolean isForwarding) {
         this.directory = directory;
         this.ports = ports;
         this.certificates = certificates;
         this.electionTimeout = electionTimeout;
         this.config = config;
-        this.isPassingOn = isPassingOn;
+        this.isForwarding = isForwarding;
     }
 
-    /** Each group needs unique ids, because {@link CutLinks} and {@link SendFailures} identify replicas only by id. */
+    /** Each group needs unique ids, because {@link LinkFaults} and {@link SendFailures} identify replicas only by id. */
     private static List<String> newIds() {
         int group = GROUPS.incrementAndGet();
         return List.of("a" + group, "b" + group, "c" + group);
@@ -209,7 +209,7 @@ final class ReplicaGroup implements Closeable {
     }
 
     /** Starts a group whose followers forward proposals to the leader. */
-    static ReplicaGroup startPassingOn(Path directory, RaftJournalConfig config, Duration electionTimeout)
+    static ReplicaGroup startForwarding(Path directory, RaftJournalConfig config, Duration electionTimeout)
             throws IOException {
         return start(directory, newIds(), Optional.empty(), electionTimeout, config, true);
     }
@@ -220,13 +220,13 @@ final class ReplicaGroup implements Closeable {
             Optional<LiveCertificates> certificates,
             Duration electionTimeout,
             RaftJournalConfig config,
-            boolean isPassingOn)
+            boolean isForwarding)
             throws IOException {
         Map<String, Integer> ports = new TreeMap<>();
         for (String id : ids) {
             ports.put(id, LoopbackPorts.free());
         }
-        ReplicaGroup group = new ReplicaGroup(directory, ports, certificates, electionTimeout, config, isPassingOn);
+        ReplicaGroup group = new ReplicaGroup(directory, ports, certificates, electionTimeout, config, isForwarding);
         group.form(ids.get(0), LogPosition.START);
         for (String id : ids.subList(1, ids.size())) {
             group.join(group.start(id));
@@ -238,7 +238,7 @@ final class ReplicaGroup implements Closeable {
     Replica form(String id, LogPosition checkpoint) throws IOException {
         Replica first = start(id, checkpoint);
         first.shard().form();
-        first.membership().standForElection(id);
+        first.membership().startElection(id);
         return first;
     }
 
@@ -290,7 +290,7 @@ final class ReplicaGroup implements Closeable {
 
     private Replica start(String id, LogPosition checkpoint, ShardEvents events, RaftJournalConfig limits)
             throws IOException {
-        LogGate gate = new LogGate();
+        FsyncGate gate = new FsyncGate();
         RatisConfig ratis = new RatisConfig(
                 id,
                 directory.resolve(id),
@@ -302,19 +302,19 @@ final class ReplicaGroup implements Closeable {
                 certificates);
         RatisNode node = new RatisNode(ratis, gate);
         RecordingStateMachine machine = new RecordingStateMachine();
-        Figures figures = new Figures();
+        JournalCounts counts = new JournalCounts();
         ShardReplica shard = new ShardReplica(node, SingleReplica.SHARD);
-        Optional<ProposalRoute> route = isPassingOn ? Optional.of(new Route(shard)) : Optional.empty();
+        Optional<ProposalRoute> route = isForwarding ? Optional.of(new Route(shard)) : Optional.empty();
         RaftJournal journal = RaftJournal.open(
                 limits.equals(CONFIG) ? WITH_LARGE_ENTRIES : limits,
                 checkpoint,
                 machine,
-                figures,
+                counts,
                 node.log(SingleReplica.SHARD, checkpoint, events, route),
                 Thread::new);
         node.start(cluster);
         Replica replica =
-                new Replica(id, gate, node, shard, new ShardMembership(node, shard), journal, machine, figures);
+                new Replica(id, gate, node, shard, new ShardMembership(node, shard), journal, machine, counts);
         running.put(id, replica);
         return replica;
     }
@@ -337,7 +337,7 @@ final class ReplicaGroup implements Closeable {
             try {
                 return running.get(leader)
                         .node()
-                        .append(ForeignProposal.decode(proposal))
+                        .append(ForwardedProposal.decode(proposal))
                         .thenApply(ProposalOutcome::encoded);
             } catch (IOException e) {
                 return CompletableFuture.failedFuture(e);
@@ -435,14 +435,14 @@ final class ReplicaGroup implements Closeable {
     /** Cuts all links from and to this member. */
     void isolate(Replica replica) {
         for (Replica other : othersThan(replica)) {
-            CutLinks.cut(replica.id(), other.id());
-            CutLinks.cut(other.id(), replica.id());
+            LinkFaults.cut(replica.id(), other.id());
+            LinkFaults.cut(other.id(), replica.id());
         }
     }
 
     /** Restores all links. */
-    void mend() {
-        CutLinks.mendAll(ports.keySet());
+    void restoreLinks() {
+        LinkFaults.restoreAll(ports.keySet());
     }
 
     /** Waits until all running members have applied the same commands, ending with this text. */
@@ -457,7 +457,7 @@ final class ReplicaGroup implements Closeable {
     /** Stops all members in parallel, because each takes a second or more to stop its threads. */
     @Override
     public void close() {
-        mend();
+        restoreLinks();
         InParallel.forEach(running.values(), ReplicaGroup::end);
     }
 }

@@ -86,15 +86,15 @@ class ReplicaGroupTest {
         submit(leader, "first");
         submit(leader, "last");
         group.awaitAgreement("last");
-        assertThat(leader.figures().committed).hasValue(2);
-        assertThat(leader.figures().nanos).hasPositiveValue();
+        assertThat(leader.counts().committed).hasValue(2);
+        assertThat(leader.counts().nanos).hasPositiveValue();
         assertThat(group.running()).allSatisfy(each -> {
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(each.figures().commands).hasValue(2));
-            assertThat(each.figures().bytes).hasValue(leader.figures().bytes.get());
+                    .untilAsserted(() -> assertThat(each.counts().commands).hasValue(2));
+            assertThat(each.counts().bytes).hasValue(leader.counts().bytes.get());
         });
         assertThat(group.othersThan(leader))
-                .allSatisfy(each -> assertThat(each.figures().committed).hasValue(0));
+                .allSatisfy(each -> assertThat(each.counts().committed).hasValue(0));
     }
 
     @Test
@@ -113,7 +113,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void replicaWithAnEmptyLogStandsForElectionWhenItIsTold() throws IOException {
+    void replicaWithAnEmptyLogStartsAnElectionOnRequest() throws IOException {
         try (ReplicaGroup patient = ReplicaGroup.start(directory, List.of("alone"), Duration.ofHours(1))) {
             assertThat(patient.leader().id()).isEqualTo("alone");
         }
@@ -187,7 +187,7 @@ class ReplicaGroupTest {
         follower.shard().reopen();
         follower.journal().release(checkpoint);
 
-        group.mend();
+        group.restoreLinks();
         submit(leader, "after");
         group.awaitAgreement("after");
         assertThat(follower.machine().applied()).containsExactly("in the first file", "in the second", "after");
@@ -268,7 +268,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void leadershipStaysWhereTheNextLeaderWouldHaveMuchToTakeOver() throws IOException {
+    void leadershipIsNotTransferredToALaggingFollower() throws IOException {
         Replica leader = group.leader();
         Replica slow = group.othersThan(leader).get(0);
         slow.gate().shut();
@@ -296,7 +296,7 @@ class ReplicaGroupTest {
         submit(next, "after");
         assertThat(refusal(doubtful).reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(cutOff.machine().applied()).containsExactly("before");
-        group.mend();
+        group.restoreLinks();
         group.awaitAgreement("after");
         assertThat(cutOff.machine().applied()).containsExactly("before", "after");
     }
@@ -323,8 +323,8 @@ class ReplicaGroupTest {
         int before = SendFailures.countOfEntriesSent(leader.id(), gone.id());
         submit(leader, "before");
         group.awaitAgreement("before");
-        CutLinks.cut(leader.id(), gone.id());
-        CutLinks.cut(gone.id(), leader.id());
+        LinkFaults.cut(leader.id(), gone.id());
+        LinkFaults.cut(gone.id(), leader.id());
         submit(leader, "sent, and refused");
         TimeUnit.MILLISECONDS.sleep(SILENT_MILLIS);
         int sent = SendFailures.countOfEntriesSent(leader.id(), gone.id());
@@ -332,7 +332,7 @@ class ReplicaGroupTest {
         submit(leader, "not sent");
         TimeUnit.MILLISECONDS.sleep(SILENT_MILLIS);
         assertThat(SendFailures.countOfEntriesSent(leader.id(), gone.id())).isEqualTo(sent);
-        group.mend();
+        group.restoreLinks();
         group.awaitAgreement("not sent");
         assertThat(SendFailures.countOfEntriesSent(leader.id(), gone.id())).isGreaterThan(sent);
     }

@@ -101,7 +101,7 @@ class ReplicaSafetyTest {
             Replica leader = group.leader();
             submit(leader, "before" + i);
             group.awaitAgreement("before" + i);
-            group.othersThan(leader).get(i % 2).membership().standForElection(leader.id());
+            group.othersThan(leader).get(i % 2).membership().startElection(leader.id());
             await().atMost(SOON).until(() -> !leader.info().isLeader());
         }
         Replica last = group.leader();
@@ -114,7 +114,7 @@ class ReplicaSafetyTest {
                 group.losePower(List.copyOf(group.running())).entrySet()) {
             assertThat(cut.getValue().restoreTorn(random)).isPositive();
         }
-        group.mend();
+        group.restoreLinks();
         for (String id : terms.keySet()) {
             Replica again = group.start(id);
             assertThat(again.info().getCurrentTerm()).isGreaterThanOrEqualTo(terms.get(id));
@@ -144,7 +144,7 @@ class ReplicaSafetyTest {
                 .atMost(SOON)
                 .until(() -> !again.machine().applied().contains("doubtful"));
         submit(next, "after");
-        group.mend();
+        group.restoreLinks();
         group.awaitAgreement("after");
         assertThat(again.machine().applied()).containsExactly("before", "after");
         assertThat(next.machine().applied()).containsExactly("before", "after");
@@ -193,8 +193,8 @@ class ReplicaSafetyTest {
         // The first replica has entries that no other replica has.
         Replica one = group.othersThan(first).get(0);
         Replica other = group.othersThan(first).get(1);
-        CutLinks.cutEntries(one.id(), other.id(), any -> true);
-        CutLinks.cutEntries(other.id(), one.id(), any -> true);
+        LinkFaults.cutEntries(one.id(), other.id(), any -> true);
+        LinkFaults.cutEntries(other.id(), one.id(), any -> true);
         group.isolate(first);
         List<CompletableFuture<Boolean>> doubtful = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
@@ -212,8 +212,8 @@ class ReplicaSafetyTest {
         assertThat(end(third)).isEqualTo(end);
 
         // The third replica re-elects the first, and receives only the entries of the earlier term.
-        CutLinks.mend(third.id(), first.id());
-        CutLinks.cutEntries(first.id(), third.id(), request -> hasEntryAfter(earlier, request));
+        LinkFaults.restore(third.id(), first.id());
+        LinkFaults.cutEntries(first.id(), third.id(), request -> hasEntryAfter(earlier, request));
         await().atMost(SOON).until(() -> end(third) > end + 1);
         assertThat(lastTerm(third)).isEqualTo(earlier);
         assertThat(first.info().isLeader()).isTrue();
@@ -224,11 +224,11 @@ class ReplicaSafetyTest {
 
         // The third replica elects the second, and discards those entries.
         group.isolate(first);
-        CutLinks.mend(second.id(), third.id());
-        CutLinks.mend(third.id(), second.id());
+        LinkFaults.restore(second.id(), third.id());
+        LinkFaults.restore(third.id(), second.id());
         assertThat(group.leaderOf(List.of(second, third))).isSameAs(second);
         submit(second, "after");
-        group.mend();
+        group.restoreLinks();
         group.awaitAgreement("after");
         doubtful.forEach(ReplicaSafetyTest::assertDoubtful);
         assertThat(group.running())

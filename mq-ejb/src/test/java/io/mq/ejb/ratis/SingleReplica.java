@@ -30,7 +30,7 @@ final class SingleReplica {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private final Path directory;
-    private final LogGate gate;
+    private final FsyncGate gate;
     private final RaftJournalConfig config;
 
     /** The most recently opened node. */
@@ -38,7 +38,7 @@ final class SingleReplica {
 
     private RaftJournal journal;
 
-    SingleReplica(Path directory, LogGate gate, RaftJournalConfig config) {
+    SingleReplica(Path directory, FsyncGate gate, RaftJournalConfig config) {
         this.directory = directory;
         this.gate = gate;
         this.config = config;
@@ -116,7 +116,7 @@ final class SingleReplica {
             applyForced(machine);
         } else {
             node.close();
-            new SingleReplica(directory, new LogGate(), config).open(machine).close();
+            new SingleReplica(directory, new FsyncGate(), config).open(machine).close();
         }
         List<Long> indexes = machine.indexes();
         long before = indexes.stream().filter(each -> each <= index).count();

@@ -48,11 +48,11 @@ class GuardedServerTest {
 
     private volatile boolean isTakingRequests = true;
 
-    private final AppendsInTurn appends = new AppendsInTurn(why -> {});
+    private final AppendSequencer appends = new AppendSequencer(why -> {});
 
-    private final Followed stateMachine = (Followed) Proxy.newProxyInstance(
+    private final ReplicationHooks stateMachine = (ReplicationHooks) Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {StateMachine.class, Followed.class},
+            new Class<?>[] {StateMachine.class, ReplicationHooks.class},
             (proxy, method, arguments) -> method.getName().equals("appends") ? appends : (Object) isTakingRequests);
 
     private final Division division = (Division) Proxy.newProxyInstance(
@@ -78,14 +78,14 @@ class GuardedServerTest {
     }
 
     @Test
-    void whatIsMeantForThisReplicaComesToTheEngine() throws IOException {
+    void requestForThisReplicaReachesRatis() throws IOException {
         assertThat(server.appendEntriesAsync(append("n3.2"))).isCompleted();
         assertThat(server.requestVote(vote("n3.2"))).isNotNull();
         assertThat(asked).containsExactly("appendEntriesAsync", "requestVote");
     }
 
     @Test
-    void whatIsMeantForItsFormerLifeDoesNot() {
+    void requestForAFormerPeerIdIsRejected() {
         assertThatIOException()
                 .isThrownBy(() -> server.appendEntriesAsync(append("n3.1")))
                 .withMessageContaining("replica n3.1 is gone; n3.2 is at its address now");

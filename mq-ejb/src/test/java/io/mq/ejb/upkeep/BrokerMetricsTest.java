@@ -18,7 +18,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.Audit;
-import io.mq.core.session.OtherUsers;
+import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
@@ -72,7 +72,7 @@ class BrokerMetricsTest {
                 broker,
                 SessionConfig.from(configuration),
                 chain -> false,
-                OtherUsers.NONE,
+                ExternalUsers.NONE,
                 Audit.NONE,
                 SessionPlatform.real()));
     }

@@ -151,11 +151,11 @@ public final class ChaosCommand implements Callable<Integer> {
         CommandLine commandLine = new CommandLine(new ChaosCommand());
         UsageMessageSpec usage = commandLine.getCommandSpec().usageMessage();
         usage.footer(
-                Stream.concat(faultsForPeople(), Arrays.stream(usage.footer())).toArray(String[]::new));
+                Stream.concat(faultHelp(), Arrays.stream(usage.footer())).toArray(String[]::new));
         System.exit(commandLine.setUsageHelpWidth(HELP_WIDTH).execute(args));
     }
 
-    private static Stream<String> faultsForPeople() {
+    private static Stream<String> faultHelp() {
         return Stream.of(
                         Stream.of("", "Faults:"),
                         Arrays.stream(FaultKind.values())
@@ -275,7 +275,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 run.withQueueWorkers();
             }
             if (groups > 0) {
-                run.withChangingGroups(groups);
+                run.withRebalancingGroups(groups);
             }
             ClusterReport report = (released == null ? run : run.upgradingFrom(released)).run();
             System.out.println(isJsonWanted ? report.toJson() : report.toTable());
@@ -324,7 +324,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private List<ChaosReport> run(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
         ExecutorService runs = Executors.newFixedThreadPool(servers);
         try {
-            List<Callable<ChaosReport>> lives = new ArrayList<>();
+            List<Callable<ChaosReport>> tasks = new ArrayList<>();
             for (int i = 0; i < servers; i++) {
                 Path own = servers == 1 ? workingDirectory : workingDirectory.resolve("server-" + i);
                 int share = rounds / servers + (i < rounds % servers ? 1 : 0);
@@ -332,10 +332,10 @@ public final class ChaosCommand implements Callable<Integer> {
                 if (hasQueueWorkers()) {
                     run.withQueueWorkers();
                 }
-                lives.add((isSecured ? run.secured() : run)::run);
+                tasks.add((isSecured ? run.secured() : run)::run);
             }
             List<ChaosReport> reports = new ArrayList<>();
-            for (Future<ChaosReport> each : runs.invokeAll(lives)) {
+            for (Future<ChaosReport> each : runs.invokeAll(tasks)) {
                 reports.add(each.get());
             }
             return reports;

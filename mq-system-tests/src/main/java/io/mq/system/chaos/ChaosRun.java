@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ChaosRun {
 
     /** The longest time that a server runs under load before it is killed. */
-    private static final int LIFE_MILLIS_MAX = 2000;
+    private static final int LOAD_MILLIS_MAX = 2000;
 
     /** On average, one in this many rounds kills the server during startup. */
     private static final int EARLY_KILL_ODDS = 10;
@@ -60,7 +60,7 @@ public final class ChaosRun {
                 .with("mq.storage.segment-bytes", "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
-                .onOnePort();
+                .withFixedGrpcPort();
         this.rounds = rounds;
         this.seed = seed;
         this.progress = progress;
@@ -96,7 +96,7 @@ public final class ChaosRun {
             if (random.nextInt(EARLY_KILL_ODDS) == 0) {
                 killWhileStarting(round);
             } else {
-                live(round);
+                runRound(round);
             }
         }
         end();
@@ -121,7 +121,7 @@ public final class ChaosRun {
     }
 
     @SuppressWarnings("try") // Closing the connection early stops the clients, so that they can be joined.
-    private void live(int round) throws IOException, InterruptedException {
+    private void runRound(int round) throws IOException, InterruptedException {
         long launched = System.nanoTime();
         try (ServerProcess server = ServerProcess.start(options);
                 Connection connection = new Connection(server.grpcAddress(), login)) {
@@ -134,7 +134,7 @@ public final class ChaosRun {
             recoveryMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked + started - launched));
             List<Thread> clients = startClients(connection);
             workload.awaitWork(findings);
-            pause(random.nextInt(LIFE_MILLIS_MAX));
+            pause(random.nextInt(LOAD_MILLIS_MAX));
             server.kill();
             connection.close();
             for (Thread client : clients) {

@@ -86,7 +86,7 @@ public final class ClusterRun {
     private Optional<Path> released = Optional.empty();
 
     private boolean isSecured;
-    private int changingGroups;
+    private int rebalancingGroups;
     private Map<String, String> settings = Map.of();
 
     private int done;
@@ -128,14 +128,14 @@ public final class ClusterRun {
      */
     public ClusterRun upgradingFrom(Path jar) {
         released = Optional.of(jar);
-        workload = LogWorkload.light(seed, changingGroups);
+        workload = LogWorkload.light(seed, rebalancingGroups);
         return this;
     }
 
     /** Adds consumer groups whose members keep joining and leaving, and lowers the load so that all groups keep up. */
-    public ClusterRun withChangingGroups(int count) {
-        changingGroups = count;
-        workload = LogWorkload.light(seed, changingGroups);
+    public ClusterRun withRebalancingGroups(int count) {
+        rebalancingGroups = count;
+        workload = LogWorkload.light(seed, rebalancingGroups);
         return this;
     }
 
@@ -220,35 +220,35 @@ public final class ClusterRun {
         try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
             workload.create(connection);
         }
-        FaultDice dice = new FaultDice(cluster, kinds, random);
+        FaultGenerator faults = new FaultGenerator(cluster, kinds, random);
         for (int round = 1; round <= rounds; round++) {
             if (round == 1 && released.isPresent()) {
-                live(
+                runRound(
                         cluster,
                         round,
                         new Upgrade(cluster, released.get(), options().jar()).asFault());
                 checkFailedCalls();
             } else {
-                live(cluster, round, dice.next());
+                runRound(cluster, round, faults.next());
             }
             done = round;
         }
         end(cluster);
     }
 
-    private void live(Cluster cluster, int round, Fault fault)
+    private void runRound(Cluster cluster, int round, Fault fault)
             throws IOException, InterruptedException, StuckException {
-        Instant struck;
+        Instant injectedAt;
         Gaps.Gap gap;
-        try (RoamingClients clients = new RoamingClients(cluster.login())) {
+        try (FailoverClients clients = new FailoverClients(cluster.login())) {
             startClients(cluster, fault, clients);
             awaitAcknowledged(cluster, SETTLED_MESSAGES, "before the fault");
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
-            struck = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-            fault.strike().run();
-            TimeUnit.MILLISECONDS.sleep(fault.lasting().toMillis());
-            fault.mend().run();
+            injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+            fault.inject().run();
+            TimeUnit.MILLISECONDS.sleep(fault.duration().toMillis());
+            fault.repair().run();
             cluster.awaitReady(Fault.READY_LIMIT);
             gap = awaitEndOfGap(cluster, fault);
             awaitDelivered(cluster);
@@ -259,7 +259,7 @@ public final class ClusterRun {
         progress.printf(
                 "round %d: %s, %s: gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered%s, %d MiB%n",
                 round,
-                struck,
+                injectedAt,
                 fault.describe(),
                 gap.producerMillis(),
                 gap.consumerMillis(),
@@ -271,20 +271,20 @@ public final class ClusterRun {
                 cluster.residentMegabytesMax());
     }
 
-    private void startClients(Cluster cluster, Fault fault, RoamingClients clients) {
+    private void startClients(Cluster cluster, Fault fault, FailoverClients clients) {
         List<String> all = addresses(cluster.nodes());
-        List<Node> soundNodes = new ArrayList<>(cluster.nodes());
-        soundNodes.removeAll(fault.victims());
-        List<String> sound = soundNodes.isEmpty() ? all : addresses(soundNodes);
+        List<Node> healthyNodes = new ArrayList<>(cluster.nodes());
+        healthyNodes.removeAll(fault.victims());
+        List<String> healthy = healthyNodes.isEmpty() ? all : addresses(healthyNodes);
         workload.resume(all, cluster.login(), findings);
         int next = 0;
         for (Client client : workload.clients()) {
             boolean isProbe = probes().contains(client);
-            List<String> addresses = new ArrayList<>(isProbe ? sound : all);
+            List<String> addresses = new ArrayList<>(isProbe ? healthy : all);
             Collections.rotate(addresses, next++);
             clients.start(client, addresses, isProbe ? PROBE_DEADLINE : DEADLINE);
         }
-        clients.start(workload.watcher(), sound, PROBE_DEADLINE);
+        clients.start(workload.watcher(), healthy, PROBE_DEADLINE);
     }
 
     /** Returns the clocks of all clients that measure gaps, with the consumer's clock last. */
@@ -337,7 +337,7 @@ public final class ClusterRun {
     /** Checks that calls failed only with retryable statuses during a rolling upgrade. */
     private void checkFailedCalls() {
         progress.printf("failed calls that were retried: %s%n", workload.failedCalls());
-        workload.failedCalls().lasting().ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
+        workload.failedCalls().nonRetryable().ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
     }
 
     private void awaitAcknowledged(Cluster cluster, int messages, String when)

@@ -12,21 +12,21 @@ import java.util.TreeMap;
 final class FailedCalls {
 
     /** The retryable statuses, and CANCELLED, which the caller causes itself. */
-    private static final Set<Code> PASSING =
+    private static final Set<Code> RETRYABLE =
             Set.of(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.ABORTED, Code.CANCELLED);
 
     private final Map<Code, Integer> counts = new TreeMap<>();
-    private Optional<Status> lasting = Optional.empty();
+    private Optional<Status> nonRetryable = Optional.empty();
 
     synchronized void add(Status status) {
         counts.merge(status.getCode(), 1, Integer::sum);
-        if (lasting.isEmpty() && !PASSING.contains(status.getCode())) {
-            lasting = Optional.of(status);
+        if (nonRetryable.isEmpty() && !RETRYABLE.contains(status.getCode())) {
+            nonRetryable = Optional.of(status);
         }
     }
 
     /** Repeats the calls until one fails, and records its status. */
-    void repeatUntilOne(Runnable calls) {
+    void repeatUntilFailure(Runnable calls) {
         try {
             while (true) {
                 calls.run();
@@ -37,8 +37,8 @@ final class FailedCalls {
     }
 
     /** Returns the first failure that is not retryable. */
-    synchronized Optional<Status> lasting() {
-        return lasting;
+    synchronized Optional<Status> nonRetryable() {
+        return nonRetryable;
     }
 
     /** Returns the count of each status. */

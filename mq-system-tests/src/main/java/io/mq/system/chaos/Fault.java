@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  *
  * @param victims the nodes that are fully or partly affected
  * @param role a label for the report, such as whether a victim was the leader, the coordinator or both
- * @param lasting the time between injection and repair
+ * @param duration the time between injection and repair
  */
-record Fault(FaultKind kind, List<Node> victims, String role, Step strike, Duration lasting, Step mend) {
+record Fault(FaultKind kind, List<Node> victims, String role, Step inject, Duration duration, Step repair) {
 
     /** Three nodes that start at once take a minute, and several times as long on a busy machine. */
     static final Duration READY_LIMIT = Duration.ofMinutes(8);
@@ -31,6 +31,6 @@ record Fault(FaultKind kind, List<Node> victims, String role, Step strike, Durat
                         kind.text(),
                         victims.stream().map(Node::id).collect(Collectors.joining(", ")),
                         role,
-                        lasting.toMillis() / 1000.0);
+                        duration.toMillis() / 1000.0);
     }
 }

@@ -34,21 +34,21 @@ final class LogCheck {
     private final String topic;
     private final int partition;
     private final long seed;
-    private final Ledger ledger;
+    private final PartitionLedger ledger;
 
-    private final Sending sending;
+    private final ProducerMode mode;
 
     private long nextOffset;
     private long lastSequence = -1;
     private long duplicated;
     private final BitSet seen = new BitSet();
 
-    LogCheck(String topic, int partition, long seed, Ledger ledger, Sending sending) {
+    LogCheck(String topic, int partition, long seed, PartitionLedger ledger, ProducerMode mode) {
         this.topic = topic;
         this.partition = partition;
         this.seed = seed;
         this.ledger = ledger;
-        this.sending = sending;
+        this.mode = mode;
     }
 
     /** Returns the number of duplicates that were caused by retries after an unknown outcome. */
@@ -89,7 +89,7 @@ final class LogCheck {
 
     /** Checks all retained messages again, without changing the position or the duplicate count. */
     void checkKept(Connection connection, PartitionDescription log, Findings findings) {
-        LogCheck again = new LogCheck(topic, partition, seed, ledger, sending);
+        LogCheck again = new LogCheck(topic, partition, seed, ledger, mode);
         again.nextOffset = log.getStartOffset();
         again.lastSequence = UNKNOWN;
         again.read(connection, log.getEndOffset(), findings);
@@ -158,12 +158,12 @@ final class LogCheck {
     }
 
     private void checkOrder(long sequence, String place, Findings findings) {
-        if (sending == Sending.NUMBERED) {
+        if (mode == ProducerMode.IDEMPOTENT) {
             if (sequence != lastSequence + 1 && lastSequence != UNKNOWN) {
                 findings.reordered("%s has sequence number %d after %d, although its producer is idempotent"
                         .formatted(place, sequence, lastSequence));
             }
-        } else if (sending == Sending.PIPELINED) {
+        } else if (mode == ProducerMode.PIPELINED) {
             if (seen.get((int) sequence)) {
                 findings.reordered(
                         "%s duplicates sequence number %d, which was sent only once".formatted(place, sequence));
@@ -172,7 +172,7 @@ final class LogCheck {
         } else if (lastSequence == UNKNOWN) {
             // Retention has deleted the messages before this one.
             return;
-        } else if (isLateTwin(sequence) && ledger.wasRetried(sequence)) {
+        } else if (mayBeDuplicate(sequence) && ledger.wasRetried(sequence)) {
             duplicated++;
         } else if (sequence > lastSequence + 1) {
             findings.lost(1, "%s has sequence number %d after %d".formatted(place, sequence, lastSequence));
@@ -182,7 +182,7 @@ final class LogCheck {
     }
 
     /** Returns whether a retried message may be duplicated at the current position. */
-    private boolean isLateTwin(long sequence) {
-        return sending == Sending.SERIAL_ELSEWHERE ? sequence <= lastSequence : sequence == lastSequence;
+    private boolean mayBeDuplicate(long sequence) {
+        return mode == ProducerMode.SERIAL_WITH_FAILOVER ? sequence <= lastSequence : sequence == lastSequence;
     }
 }

@@ -26,29 +26,29 @@ import java.util.stream.Stream;
 final class LogWorkload implements Workload {
 
     /** The producer mode of each partition. */
-    private static final List<Sending> OF_ONE_SERVER = List.of(
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.SERIAL,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.NUMBERED);
+    private static final List<ProducerMode> OF_ONE_SERVER = List.of(
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.IDEMPOTENT);
 
     /** A cluster gets fewer producers than a single node, because every node stores every message. */
-    private static final List<Sending> OF_A_CLUSTER = List.of(
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.SERIAL_ELSEWHERE,
-            Sending.PIPELINED,
-            Sending.PIPELINED,
-            Sending.NUMBERED);
+    private static final List<ProducerMode> OF_A_CLUSTER = List.of(
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.IDEMPOTENT);
 
     /** The idempotent producer pauses, so that its messages do not dominate the checks. */
-    private static final Pace NUMBERED_PACE = new Pace(64, Duration.ofMillis(10));
+    private static final Pace IDEMPOTENT_PACE = new Pace(64, Duration.ofMillis(10));
 
     /** This rate leaves idle CPU time, so that gaps measure the cluster and not CPU contention. */
     private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
@@ -79,7 +79,7 @@ final class LogWorkload implements Workload {
         return thread;
     });
 
-    private final List<Ledger> ledgers = new ArrayList<>();
+    private final List<PartitionLedger> ledgers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final List<LogCheck> checks = new ArrayList<>();
     private final List<SerialProducer> serial = new ArrayList<>();
@@ -95,44 +95,44 @@ final class LogWorkload implements Workload {
     private final GroupLedger watchingGroup;
 
     /** The group of the long-lived Java consumer. */
-    private final GroupLedger lastingGroup;
+    private final GroupLedger longLivedGroup;
 
     private final GroupConsumer watcher;
-    private final Map<GroupLedger, ChangingGroup> changing = new LinkedHashMap<>();
-    private final List<Sending> partitions;
-    private final Pace numberedPace;
+    private final Map<GroupLedger, RebalancingGroup> rebalancing = new LinkedHashMap<>();
+    private final List<ProducerMode> partitions;
+    private final Pace idempotentPace;
     private final long seed;
 
     /** The producer that outlives the servers; null before the first one starts. */
-    private NumberedProducer numbered;
+    private IdempotentLoadProducer idempotent;
 
     /** Null unless the long-lived consumer has been started. */
-    private LastingConsumer lasting;
+    private LongLivedConsumer longLived;
 
     /** Whether all groups must keep up with the producers. This also adds the long-lived Java consumer. */
     private boolean isKeptUpWith;
 
-    private int changingGroups;
+    private int rebalancingGroups;
 
-    private LogWorkload(long seed, List<Sending> partitions, Pace serialPace, Pace pipelinedPace, Pace numberedPace) {
+    private LogWorkload(long seed, List<ProducerMode> partitions, Pace serialPace, Pace pipelinedPace, Pace idempotentPace) {
         this.seed = seed;
         this.partitions = partitions;
-        this.numberedPace = numberedPace;
+        this.idempotentPace = idempotentPace;
         for (int partition = 0; partition < partitions.size(); partition++) {
-            Sending sending = partitions.get(partition);
-            Ledger ledger = new Ledger();
+            ProducerMode mode = partitions.get(partition);
+            PartitionLedger ledger = new PartitionLedger();
             ledgers.add(ledger);
-            if (sending == Sending.SERIAL || sending == Sending.SERIAL_ELSEWHERE) {
+            if (mode == ProducerMode.SERIAL || mode == ProducerMode.SERIAL_WITH_FAILOVER) {
                 serial.add(new SerialProducer(TOPIC, partition, seed, serialPace, ledger, failedCalls));
-            } else if (sending == Sending.PIPELINED) {
+            } else if (mode == ProducerMode.PIPELINED) {
                 clients.add(new PipelinedProducer(TOPIC, partition, seed, pipelinedPace, ledger, failedCalls));
             }
-            checks.add(new LogCheck(TOPIC, partition, seed, ledger, sending));
+            checks.add(new LogCheck(TOPIC, partition, seed, ledger, mode));
         }
         clients.addAll(serial);
         this.group = new GroupLedger("chaos-group", partitions.size());
         this.watchingGroup = new GroupLedger("chaos-watcher", partitions.size());
-        this.lastingGroup = new GroupLedger("chaos-lasting", partitions.size());
+        this.longLivedGroup = new GroupLedger("chaos-lasting", partitions.size());
         for (int i = 0; i < CONSUMERS; i++) {
             clients.add(new GroupConsumer(TOPIC, "consumer-" + i, group, failedCalls));
         }
@@ -141,7 +141,7 @@ final class LogWorkload implements Workload {
 
     /** Returns a workload that saturates a single node. */
     static LogWorkload ofOneServer(long seed) {
-        return new LogWorkload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, NUMBERED_PACE);
+        return new LogWorkload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, IDEMPOTENT_PACE);
     }
 
     /** Returns a workload that leaves a small cluster enough CPU time for elections. */
@@ -158,12 +158,12 @@ final class LogWorkload implements Workload {
     /**
      * Returns a workload that all consumer groups can keep up with.
      *
-     * @param changingGroups the number of additional groups whose members keep joining and leaving
+     * @param rebalancingGroups the number of additional groups whose members keep joining and leaving
      */
-    static LogWorkload light(long seed, int changingGroups) {
+    static LogWorkload light(long seed, int rebalancingGroups) {
         LogWorkload workload = new LogWorkload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
         workload.isKeptUpWith = true;
-        workload.changingGroups = changingGroups;
+        workload.rebalancingGroups = rebalancingGroups;
         return workload;
     }
 
@@ -184,7 +184,7 @@ final class LogWorkload implements Workload {
 
     @Override
     public long acknowledged() {
-        return ledgers.stream().mapToLong(Ledger::acknowledged).sum();
+        return ledgers.stream().mapToLong(PartitionLedger::acknowledged).sum();
     }
 
     @Override
@@ -194,7 +194,7 @@ final class LogWorkload implements Workload {
 
     @Override
     public void create(Connection connection) {
-        PATIENCE.call(() -> connection
+        RETRY.call(() -> connection
                 .blocking()
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(TOPIC)
@@ -210,25 +210,25 @@ final class LogWorkload implements Workload {
 
     @Override
     public void resume(List<String> addresses, Login login, Findings findings) {
-        if (numbered == null) {
-            addChangingGroups(addresses, login, findings);
-            int partition = partitions.indexOf(Sending.NUMBERED);
-            Ledger ledger = ledgers.get(partition);
-            numbered = NumberedProducer.start(addresses, login, TOPIC, partition, seed, numberedPace, ledger);
+        if (idempotent == null) {
+            addRebalancingGroups(addresses, login, findings);
+            int partition = partitions.indexOf(ProducerMode.IDEMPOTENT);
+            PartitionLedger ledger = ledgers.get(partition);
+            idempotent = IdempotentLoadProducer.start(addresses, login, TOPIC, partition, seed, idempotentPace, ledger);
         }
-        numbered.setPaused(false);
-        if (isKeptUpWith && lasting == null) {
-            lasting = LastingConsumer.start(addresses, login, TOPIC, lastingGroup);
+        idempotent.setPaused(false);
+        if (isKeptUpWith && longLived == null) {
+            longLived = LongLivedConsumer.start(addresses, login, TOPIC, longLivedGroup);
         }
     }
 
     /** The first of these groups also has a member that uses {@code Subscribe}. */
-    private void addChangingGroups(List<String> addresses, Login login, Findings findings) {
-        for (int i = 0; i < changingGroups; i++) {
+    private void addRebalancingGroups(List<String> addresses, Login login, Findings findings) {
+        for (int i = 0; i < rebalancingGroups; i++) {
             GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
             List<String> inTurn = new ArrayList<>(addresses);
             Collections.rotate(inTurn, i);
-            changing.put(ledger, ChangingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
+            rebalancing.put(ledger, RebalancingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
             if (i == 0) {
                 clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
             }
@@ -237,14 +237,14 @@ final class LogWorkload implements Workload {
 
     /** Returns the number of partition assignments so far. */
     private long assignments() {
-        return changing.values().stream().mapToLong(ChangingGroup::assignments).sum();
+        return rebalancing.values().stream().mapToLong(RebalancingGroup::assignments).sum();
     }
 
     @Override
     public List<GroupLedger> groups() {
-        return lasting == null
+        return longLived == null
                 ? List.of()
-                : Stream.concat(Stream.of(group, watchingGroup, lastingGroup), changing.keySet().stream())
+                : Stream.concat(Stream.of(group, watchingGroup, longLivedGroup), rebalancing.keySet().stream())
                         .toList();
     }
 
@@ -255,32 +255,32 @@ final class LogWorkload implements Workload {
 
     @Override
     public List<Long> acknowledgedEnds() {
-        return ledgers.stream().map(Ledger::end).toList();
+        return ledgers.stream().map(PartitionLedger::end).toList();
     }
 
     @Override
     public void end(Connection connection, Findings findings, PrintStream progress) {
-        changing.values().forEach(ChangingGroup::close);
-        if (changingGroups > 0) {
+        rebalancing.values().forEach(RebalancingGroup::close);
+        if (rebalancingGroups > 0) {
             progress.printf("partitions were assigned %,d times to members of the rebalancing groups%n", assignments());
         }
-        if (lasting != null) {
-            lasting.close();
-            lasting.failure().ifPresent(failure -> findings.lost(1, "a consumer stopped: " + failure));
+        if (longLived != null) {
+            longLived.close();
+            longLived.failure().ifPresent(failure -> findings.lost(1, "a consumer stopped: " + failure));
         }
-        if (numbered != null) {
-            numbered.close();
-            numbered.failure().ifPresent(failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
+        if (idempotent != null) {
+            idempotent.close();
+            idempotent.failure().ifPresent(failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
         }
     }
 
     @Override
     public void check(Connection connection, Findings findings) {
-        if (numbered != null) {
-            numbered.setPaused(true);
+        if (idempotent != null) {
+            idempotent.setPaused(true);
         }
         List<Long> promised = acknowledgedEnds();
-        sideBySide(
+        inParallel(
                 describe(connection),
                 log -> checks.get(log.getPartition())
                         .check(connection, promised.get(log.getPartition()), log, findings));
@@ -291,11 +291,11 @@ final class LogWorkload implements Workload {
     public void checkAll(Connection connection, Findings findings) {
         check(connection, findings);
         awaitRetention(connection);
-        sideBySide(describe(connection), log -> checks.get(log.getPartition()).checkKept(connection, log, findings));
+        inParallel(describe(connection), log -> checks.get(log.getPartition()).checkKept(connection, log, findings));
     }
 
     private static List<PartitionDescription> describe(Connection connection) {
-        return PATIENCE.call(() -> connection
+        return RETRY.call(() -> connection
                         .blocking()
                         .describeTopic(
                                 DescribeTopicRequest.newBuilder().setName(TOPIC).build()))
@@ -318,7 +318,7 @@ final class LogWorkload implements Workload {
     }
 
     /** Runs a check for each partition at the same time, since each waits for its stream most of the time. */
-    private static void sideBySide(List<PartitionDescription> logs, Consumer<PartitionDescription> check) {
+    private static void inParallel(List<PartitionDescription> logs, Consumer<PartitionDescription> check) {
         List<CompletableFuture<Void>> running = logs.stream()
                 .map(log -> CompletableFuture.runAsync(() -> check.accept(log), CHECKERS))
                 .toList();
@@ -326,7 +326,7 @@ final class LogWorkload implements Workload {
     }
 
     private void checkCommitted(Connection connection, Findings findings) {
-        boolean hasGroup = !PATIENCE.call(() -> connection
+        boolean hasGroup = !RETRY.call(() -> connection
                         .blocking()
                         .listConsumerGroups(io.mq.proto.ListConsumerGroupsRequest.getDefaultInstance()))
                 .getConsumerGroupsList()
@@ -335,7 +335,7 @@ final class LogWorkload implements Workload {
     }
 
     private List<GroupPartition> committed(Connection connection) {
-        return PATIENCE.call(() -> connection
+        return RETRY.call(() -> connection
                         .blocking()
                         .fetchOffsets(FetchOffsetsRequest.newBuilder()
                                 .setTopic(TOPIC)

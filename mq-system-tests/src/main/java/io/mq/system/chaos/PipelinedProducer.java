@@ -20,12 +20,12 @@ final class PipelinedProducer implements Client {
     private final int partition;
     private final long seed;
     private final Pace pace;
-    private final Ledger ledger;
+    private final PartitionLedger ledger;
     private final FailedCalls failedCalls;
 
     private long next;
 
-    PipelinedProducer(String topic, int partition, long seed, Pace pace, Ledger ledger, FailedCalls failedCalls) {
+    PipelinedProducer(String topic, int partition, long seed, Pace pace, PartitionLedger ledger, FailedCalls failedCalls) {
         this.pace = pace;
         this.topic = topic;
         this.partition = partition;
@@ -40,7 +40,7 @@ final class PipelinedProducer implements Client {
         try {
             while (!flight.isBroken) {
                 pace.await(next);
-                if (flight.room.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (flight.permits.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                     publish(connection, next++, flight);
                 }
             }
@@ -69,13 +69,13 @@ final class PipelinedProducer implements Client {
 
             @Override
             public void onCompleted() {
-                flight.room.release();
+                flight.permits.release();
             }
         });
     }
 
     private static final class Flight {
-        private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
+        private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
         private volatile boolean isBroken;
     }
 }

@@ -16,13 +16,13 @@ import java.util.Set;
 
 /**
  * Records the requests and responses of a queue's producers and workers, and compares them with the topic and its dead
- * letters. It reports each violation once, and only if no order of unknown outcomes explains it (see {@link Job}).
+ * letters. It reports each violation once, and only if no order of unknown outcomes explains it (see {@link MessageHistory}).
  * Thread-safe.
  */
 final class QueueLedger {
 
     private final long seed;
-    private final Map<Place, Job> jobs = new HashMap<>();
+    private final Map<Place, MessageHistory> jobs = new HashMap<>();
 
     /** The acknowledged position of each message. A scheduled message has offset -1. */
     private final Map<TestMessage, Place> promised = new HashMap<>();
@@ -34,7 +34,7 @@ final class QueueLedger {
     private final Map<Place, TestMessage> contents = new HashMap<>();
 
     private final Set<Place> damaged = new HashSet<>();
-    private final Set<List<Object>> told = new HashSet<>();
+    private final Set<List<Object>> reported = new HashSet<>();
     private final Map<Count, Long> counts = new EnumMap<>(Map.of(Count.DELIVERED, 0L));
     private long ticks;
 
@@ -78,25 +78,25 @@ final class QueueLedger {
      *
      * @param askedAt the time before the start of the call that delivered the message
      */
-    synchronized Job.Delivery delivered(Message message, long askedAt) {
-        Job.Delivery delivery = new Job.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
+    synchronized MessageHistory.Delivery delivered(Message message, long askedAt) {
+        MessageHistory.Delivery delivery = new MessageHistory.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
         see(Place.of(message), message).add(delivery);
         count(Count.DELIVERED);
         return delivery;
     }
 
     /** Records that the server may end this lease without counting an attempt. */
-    synchronized void mayBeTakenBack(Job.Delivery delivery) {
+    synchronized void mayBeTakenBack(MessageHistory.Delivery delivery) {
         delivery.allowTakingBack();
     }
 
     /** Records a settlement. Call this before each attempt to send it. */
-    synchronized void settling(Job.Delivery delivery, Action action) {
+    synchronized void settling(MessageHistory.Delivery delivery, Action action) {
         delivery.sent(action, now());
     }
 
     /** Records the result of a settlement, and returns whether its outcome is known. */
-    synchronized boolean settled(Job.Delivery delivery, SettleResult result) {
+    synchronized boolean settled(MessageHistory.Delivery delivery, SettleResult result) {
         if (result.getFailed().getReason().equals("LEASE_LOST")) {
             delivery.refused();
             count(Count.LEASES_LOST);
@@ -120,25 +120,25 @@ final class QueueLedger {
         stored.put(Place.of(message), new Stored(TestMessage.claimedBy(message.getPayload(), seed), message.getKey()));
     }
 
-    synchronized void deadLetter(Message letter) {
+    synchronized void deadLetter(Message deadLetter) {
         Place origin = new Place(
-                Integer.parseInt(letter.getHeadersOrThrow("mq.dead.partition")),
-                Long.parseLong(letter.getHeadersOrThrow("mq.dead.offset")));
-        Job.DeadLetter said = new Job.DeadLetter(
-                letter.getHeadersOrThrow("mq.dead.cause"),
-                Integer.parseInt(letter.getHeadersOrThrow("mq.dead.attempts")));
-        if (see(origin, letter).add(letter.getOffset(), said)) {
+                Integer.parseInt(deadLetter.getHeadersOrThrow("mq.dead.partition")),
+                Long.parseLong(deadLetter.getHeadersOrThrow("mq.dead.offset")));
+        MessageHistory.DeadLetter said = new MessageHistory.DeadLetter(
+                deadLetter.getHeadersOrThrow("mq.dead.cause"),
+                Integer.parseInt(deadLetter.getHeadersOrThrow("mq.dead.attempts")));
+        if (see(origin, deadLetter).add(deadLetter.getOffset(), said)) {
             count(Count.DEAD);
         }
     }
 
-    private Job see(Place place, Message message) {
+    private MessageHistory see(Place place, Message message) {
         TestMessage content = TestMessage.claimedBy(message.getPayload(), seed);
         if (!content.is(message.getPayload())
                 || !contents.computeIfAbsent(place, first -> content).equals(content)) {
             damaged.add(place);
         }
-        return jobs.computeIfAbsent(place, first -> new Job());
+        return jobs.computeIfAbsent(place, first -> new MessageHistory());
     }
 
     /**
@@ -160,10 +160,10 @@ final class QueueLedger {
                 findings.lost(1, "%s is neither acked nor among the dead letters: %s".formatted(place, job));
             }
             if (job.isRedelivered()) {
-                tell(Count.REDELIVERED, place, findings);
+                reportOnce(Count.REDELIVERED, place, findings);
             }
             if (job.isWronglyDead()) {
-                tell(Count.WRONGLY_DEAD, place, findings);
+                reportOnce(Count.WRONGLY_DEAD, place, findings);
             }
         });
     }
@@ -196,7 +196,7 @@ final class QueueLedger {
         });
     }
 
-    private void tell(Count kind, Place place, Findings findings) {
+    private void reportOnce(Count kind, Place place, Findings findings) {
         if (isNew(kind.name(), place)) {
             count(kind);
             findings.show(kind.name(), place + ": " + jobs.get(place));
@@ -204,7 +204,7 @@ final class QueueLedger {
     }
 
     private boolean isNew(String finding, Object subject) {
-        return told.add(List.of(finding, subject));
+        return reported.add(List.of(finding, subject));
     }
 
     synchronized long acknowledged() {

@@ -44,7 +44,7 @@ final class QueueWorker implements Probe {
         STEADY
     }
 
-    private record Task(Message message, Job.Delivery delivery, Action action) {
+    private record Task(Message message, MessageHistory.Delivery delivery, Action action) {
 
         Settlement as(Action asked) {
             return Settlement.newBuilder()
@@ -74,7 +74,7 @@ final class QueueWorker implements Probe {
 
     @Override
     public void use(Connection connection) {
-        failedCalls.repeatUntilOne(() -> {
+        failedCalls.repeatUntilFailure(() -> {
             try (Leases leases = open(connection)) {
                 var unused = settle(leases);
                 boolean isAlive = true;
@@ -134,7 +134,7 @@ final class QueueWorker implements Probe {
             case 0 -> Action.REJECT;
             case 1, 2 -> Action.RELEASE;
             case 3, 4, 5, 6, 7 -> Action.NACK;
-            default -> message.containsHeaders(JobProducer.POISON) ? Action.NACK : Action.ACK;
+            default -> message.containsHeaders(QueueLoadProducer.POISON) ? Action.NACK : Action.ACK;
         };
     }
 

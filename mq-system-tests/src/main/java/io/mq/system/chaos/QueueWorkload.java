@@ -35,7 +35,7 @@ final class QueueWorkload implements Workload {
 
     private final QueueLedger ledger;
     private final FailedCalls failedCalls = new FailedCalls();
-    private final List<JobProducer> producers = new ArrayList<>();
+    private final List<QueueLoadProducer> producers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final QueueWorker watcher;
     private final TopicReader topic;
@@ -52,7 +52,7 @@ final class QueueWorkload implements Workload {
         topic = new TopicReader(TOPIC, ledger::stored);
         deadLetters = new TopicReader(DEAD_LETTERS, ledger::deadLetter);
         for (int i = 0; i < producerCount; i++) {
-            producers.add(new JobProducer(i, seed, new Pace(1, rest), ledger, failedCalls));
+            producers.add(new QueueLoadProducer(i, seed, new Pace(1, rest), ledger, failedCalls));
         }
         clients.addAll(producers);
         Random seeds = new Random(seed);
@@ -80,23 +80,23 @@ final class QueueWorkload implements Workload {
         if (isCreated) {
             return;
         }
-        for (String name : List.of(TOPIC, JobProducer.LATER)) {
+        for (String name : List.of(TOPIC, QueueLoadProducer.LATER)) {
             CreateTopicRequest request = CreateTopicRequest.newBuilder()
                     .setName(name)
                     .setPartitions(PARTITIONS)
                     .build();
-            PATIENCE.call(() -> connection.blocking().createTopic(request));
+            RETRY.call(() -> connection.blocking().createTopic(request));
         }
         AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(GROUP)
                 .setSettings(GroupSettings.newBuilder()
                         .setAckMode(AckMode.QUEUE)
                         .setLease(Calls.millis(QueueWorker.LEASE_MILLIS))
-                        .setMaxAttempts(Job.ATTEMPTS_MAX)
+                        .setMaxAttempts(MessageHistory.ATTEMPTS_MAX)
                         .setBackoff(Calls.millis(50))
                         .setBrakePercent(100))
                 .build();
-        PATIENCE.call(() -> connection.blocking().alterConsumerGroup(request));
+        RETRY.call(() -> connection.blocking().alterConsumerGroup(request));
         isCreated = true;
     }
 
@@ -134,23 +134,23 @@ final class QueueWorkload implements Workload {
         topic.read(connection, isFull, findings);
         ledger.audit(isDrained, findings);
         if (isDrained) {
-            checkFigures(connection, findings);
+            checkStatistics(connection, findings);
         }
     }
 
-    private void checkFigures(Connection connection, Findings findings) {
-        QueueFigures figures = figures(connection);
-        if (figures.getDead() != deadLetters.messages()
-                || figures.getAcknowledged() + figures.getDead() != topic.messages()) {
+    private void checkStatistics(Connection connection, Findings findings) {
+        QueueFigures statistics = statistics(connection);
+        if (statistics.getDead() != deadLetters.messages()
+                || statistics.getAcknowledged() + statistics.getDead() != topic.messages()) {
             findings.lost(
                     1,
                     "there are %d messages and %d dead letters, but the group reports: %s"
-                            .formatted(topic.messages(), deadLetters.messages(), figures));
+                            .formatted(topic.messages(), deadLetters.messages(), statistics));
         }
-        long scheduled = TopicReader.describe(connection, JobProducer.LATER).getScheduled();
+        long scheduled = TopicReader.describe(connection, QueueLoadProducer.LATER).getScheduled();
         long least =
-                producers.stream().mapToLong(JobProducer::laterAcknowledged).sum();
-        long most = producers.stream().mapToLong(JobProducer::laterSent).sum();
+                producers.stream().mapToLong(QueueLoadProducer::laterAcknowledged).sum();
+        long most = producers.stream().mapToLong(QueueLoadProducer::laterSent).sum();
         String what = "%d messages are not due yet; %d were sent and %d acknowledged".formatted(scheduled, most, least);
         findings.lost(least - scheduled, what);
         if (scheduled > most) {
@@ -167,7 +167,7 @@ final class QueueWorkload implements Workload {
             boolean isBusy;
             do {
                 long before = acks.moves();
-                PATIENCE.call(() -> watcher.workOnBatch(connection, leases));
+                RETRY.call(() -> watcher.workOnBatch(connection, leases));
                 isBusy = acks.moves() > before;
                 end = isBusy ? System.nanoTime() + STANDSTILL.toNanos() : end;
             } while (isBusy
@@ -178,29 +178,29 @@ final class QueueWorkload implements Workload {
         progress.printf(
                 "failed calls: %s%s%n",
                 failedCalls,
-                failedCalls.lasting().map(status -> ", such as " + status).orElse(""));
+                failedCalls.nonRetryable().map(status -> ", such as " + status).orElse(""));
     }
 
     /** Returns the number of sent messages. More acks than this prove redelivery, which might never end. */
     private long sent() {
-        return producers.stream().mapToLong(JobProducer::sent).sum();
+        return producers.stream().mapToLong(QueueLoadProducer::sent).sum();
     }
 
     private static boolean hasWork(Connection connection) {
         if (TopicReader.describe(connection, TOPIC).getScheduled() > 0) {
             return true;
         }
-        QueueFigures figures = figures(connection);
-        return figures.getReady() + figures.getLeased() + figures.getDelayed() + figures.getBlocked() > 0
-                || figures.getDead()
+        QueueFigures statistics = statistics(connection);
+        return statistics.getReady() + statistics.getLeased() + statistics.getDelayed() + statistics.getBlocked() > 0
+                || statistics.getDead()
                         > TopicReader.describe(connection, DEAD_LETTERS).getMessages();
     }
 
-    private static QueueFigures figures(Connection connection) {
+    private static QueueFigures statistics(Connection connection) {
         DescribeConsumerGroupRequest request = DescribeConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(GROUP)
                 .build();
-        return PATIENCE.call(() -> connection.blocking().describeConsumerGroup(request)).getQueuesList().stream()
+        return RETRY.call(() -> connection.blocking().describeConsumerGroup(request)).getQueuesList().stream()
                 .findFirst()
                 .orElse(QueueFigures.getDefaultInstance());
     }
@@ -211,7 +211,7 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
-    public List<JobProducer> serialProducers() {
+    public List<QueueLoadProducer> serialProducers() {
         return producers;
     }
 
@@ -248,6 +248,6 @@ final class QueueWorkload implements Workload {
 
     @Override
     public List<String> wholeTopics() {
-        return List.of(DEAD_LETTERS, JobProducer.LATER);
+        return List.of(DEAD_LETTERS, QueueLoadProducer.LATER);
     }
 }

@@ -13,13 +13,13 @@ final class SerialProducer implements Probe {
     private final int partition;
     private final long seed;
     private final Pace pace;
-    private final Ledger ledger;
+    private final PartitionLedger ledger;
     private final FailedCalls failedCalls;
     private final GapClock gaps = new GapClock();
 
     private long next;
 
-    SerialProducer(String topic, int partition, long seed, Pace pace, Ledger ledger, FailedCalls failedCalls) {
+    SerialProducer(String topic, int partition, long seed, Pace pace, PartitionLedger ledger, FailedCalls failedCalls) {
         this.topic = topic;
         this.partition = partition;
         this.seed = seed;
@@ -30,7 +30,7 @@ final class SerialProducer implements Probe {
 
     @Override
     public void use(Connection connection) {
-        failedCalls.repeatUntilOne(() -> {
+        failedCalls.repeatUntilFailure(() -> {
             pace.await(next);
             publishNext(connection);
         });

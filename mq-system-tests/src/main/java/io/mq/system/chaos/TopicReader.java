@@ -34,7 +34,7 @@ final class TopicReader {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         try {
-            return Workload.PATIENCE
+            return Workload.RETRY
                     .call(() -> connection.blocking().describeTopic(request))
                     .getTopic();
         } catch (StatusRuntimeException e) {
@@ -66,7 +66,7 @@ final class TopicReader {
                     .setFrom(StartPosition.newBuilder().setOffset(next))
                     .setMessagesMax(PAGE_MESSAGES)
                     .build();
-            List<Message> page = Workload.PATIENCE
+            List<Message> page = Workload.RETRY
                     .call(() -> connection.blocking().peek(request))
                     .getMessagesList();
             page.forEach(sink);

@@ -42,13 +42,13 @@ final class Upgrade {
     private void exchange() throws IOException, InterruptedException, StuckException {
         for (Node node : cluster.nodes()) {
             node.runJar(after);
-            FaultDice.restart(cluster, node);
+            FaultGenerator.restart(cluster, node);
         }
         Node returning = cluster.nodes().get(0);
         returning.runJar(before);
-        FaultDice.restart(cluster, returning);
+        FaultGenerator.restart(cluster, returning);
         returning.runJar(after);
-        FaultDice.restart(cluster, returning);
+        FaultGenerator.restart(cluster, returning);
     }
 
     /** Finishes the upgrade, and checks that a downgraded node now refuses to run and logs the reason. */
@@ -56,7 +56,7 @@ final class Upgrade {
         Node node = cluster.nodes().get(0);
         raiseLevel(node);
         node.runJar(before);
-        FaultDice.stop(node);
+        FaultGenerator.stop(node);
         cluster.start(node);
         awaitRefusal(node);
         node.kill();

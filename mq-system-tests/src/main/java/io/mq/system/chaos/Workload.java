@@ -17,7 +17,7 @@ interface Workload {
     String TOPIC = "chaos";
 
     /** The limit allows for many consecutive elections of about a second each. */
-    Patience PATIENCE = new Patience(Duration.ofSeconds(60));
+    UnavailableRetry RETRY = new UnavailableRetry(Duration.ofSeconds(60));
 
     /** Creates the topics and groups that the clients need, unless they exist. */
     void create(Connection connection);

@@ -64,7 +64,7 @@ public final class Cluster implements Closeable {
                     ",", addresses.stream().map(NodeAddress::cluster).toList());
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions ofNode = ofNode(common, options.directory(), network.enter(i), own, seeds, count);
+                ServerOptions ofNode = ofNode(common, options.directory(), network.commandPrefix(i), own, seeds, count);
                 Optional<SmallDisk> disk =
                         features.contains(Feature.DISKS) ? Optional.of(disk(ofNode)) : Optional.empty();
                 cluster.nodes.add(new Node(i, own, ofNode, disk));
@@ -122,7 +122,7 @@ public final class Cluster implements Closeable {
             Login made = node.secure(node.number() == 0 ? "--new-authority" : "--authority", authority);
             login = node.number() == 0 ? made : login;
         }
-        nodes.forEach(node -> node.comeAs(login));
+        nodes.forEach(node -> node.useLogin(login));
     }
 
     /** Returns the login that clients use for any node. */

@@ -11,7 +11,7 @@ public final class LoopbackNetwork implements Network {
     }
 
     @Override
-    public List<String> enter(int node) {
+    public List<String> commandPrefix(int node) {
         return List.of();
     }
 
@@ -45,7 +45,7 @@ public final class LoopbackNetwork implements Network {
     }
 
     @Override
-    public void mend() {
+    public void repair() {
         // No fault can have been injected.
     }
 

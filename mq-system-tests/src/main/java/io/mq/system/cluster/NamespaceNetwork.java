@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class NamespaceNetwork implements Network {
 
-    private static final String NOBODY = "02:00:00:00:00:01";
+    private static final String UNUSED_MAC = "02:00:00:00:00:01";
     private static final int BRIDGE_HOST = 254;
 
     /** The subnet's second and third octets are derived from the process id, so that parallel runs do not collide. */
@@ -27,7 +27,7 @@ public final class NamespaceNetwork implements Network {
     private final String subnet = "10.%d.%d".formatted(SECOND_NUMBER_FROM + pid / 256 % 64, pid % 256);
     private final String bridge = "mqb" + pid;
     private final int nodes;
-    private final AtExit cleanup = AtExit.run("network-cleanup", this::takeAway);
+    private final AtExit cleanup = AtExit.run("network-cleanup", this::remove);
 
     /** The commands that undo the injected faults, oldest first. */
     private final List<String> undo = new ArrayList<>();
@@ -67,8 +67,8 @@ public final class NamespaceNetwork implements Network {
         for (int node = 0; node < nodes; node++) {
             String namespace = namespace(node);
             Programs.run("ip netns add " + namespace);
-            Programs.run("ip link add %s type veth peer name eth0 netns %s".formatted(cable(node), namespace));
-            Programs.run("ip link set %s master %s up".formatted(cable(node), bridge));
+            Programs.run("ip link add %s type veth peer name eth0 netns %s".formatted(veth(node), namespace));
+            Programs.run("ip link set %s master %s up".formatted(veth(node), bridge));
             Programs.run("ip -n %s addr add %s/24 dev eth0".formatted(namespace, host(node)));
             Programs.run("ip -n %s link set lo up".formatted(namespace));
             Programs.run("ip -n %s link set eth0 up".formatted(namespace));
@@ -82,7 +82,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Returns the name of the bridge's end of a node's veth pair. */
-    private String cable(int node) {
+    private String veth(int node) {
         return "mqv%dn%d".formatted(pid, node + 1);
     }
 
@@ -92,7 +92,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     @Override
-    public List<String> enter(int node) {
+    public List<String> commandPrefix(int node) {
         return List.of("ip", "netns", "exec", namespace(node));
     }
 
@@ -110,13 +110,13 @@ public final class NamespaceNetwork implements Network {
     public void drop(int from, int to) throws IOException {
         String neighbour = "ip -n %s neigh %%s %s dev eth0".formatted(namespace(from), host(to));
         undo.add(neighbour.formatted("del"));
-        Programs.run(neighbour.formatted("replace") + " lladdr " + NOBODY + " nud permanent");
+        Programs.run(neighbour.formatted("replace") + " lladdr " + UNUSED_MAC + " nud permanent");
     }
 
     @Override
     public void isolate(int node) throws IOException {
-        undo.add("ip link set %s master %s".formatted(cable(node), bridge));
-        Programs.run("ip link set %s nomaster".formatted(cable(node)));
+        undo.add("ip link set %s master %s".formatted(veth(node), bridge));
+        Programs.run("ip link set %s nomaster".formatted(veth(node)));
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     @Override
-    public void mend() throws IOException {
+    public void repair() throws IOException {
         while (!undo.isEmpty()) {
             Programs.run(undo.remove(undo.size() - 1));
         }
@@ -134,14 +134,14 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public void close() {
-        takeAway();
+        remove();
         cleanup.close();
     }
 
     /** Removes the namespaces and the bridge, if they exist. */
-    private void takeAway() {
+    private void remove() {
         for (int node = 0; node < nodes; node++) {
-            Programs.tryRun("ip link del " + cable(node));
+            Programs.tryRun("ip link del " + veth(node));
             Programs.tryRun("ip netns del " + namespace(node));
         }
         Programs.tryRun("ip link del " + bridge);

@@ -15,7 +15,7 @@ public interface Network extends Closeable {
     String host(int node);
 
     /** Returns the prefix that runs a command in a node's namespace, or an empty list if none is needed. */
-    List<String> enter(int node);
+    List<String> commandPrefix(int node);
 
     /** Returns whether {@link #drop} and {@link #isolate} are supported. */
     boolean canCut();
@@ -33,7 +33,7 @@ public interface Network extends Closeable {
     void slow(int node) throws IOException;
 
     /** Undoes all injected faults. */
-    void mend() throws IOException;
+    void repair() throws IOException;
 
     @Override
     void close();

@@ -88,7 +88,7 @@ public final class Node {
     }
 
     /** Sets the login for readiness checks. */
-    void comeAs(Login administrator) {
+    void useLogin(Login administrator) {
         login = administrator;
         http = login.http();
     }

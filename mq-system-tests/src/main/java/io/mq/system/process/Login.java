@@ -41,7 +41,7 @@ public record Login(Optional<Path> authorities, Optional<String> user, Optional<
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Applies this login to a Java client. */
-    public MqClient.Builder enter(MqClient.Builder client) {
+    public MqClient.Builder applyTo(MqClient.Builder client) {
         authorities.ifPresent(client::tls);
         user.ifPresentOrElse(
                 name -> client.user(name, text(secret.orElseThrow())),

@@ -127,7 +127,7 @@ public record ServerOptions(
     }
 
     /** Keeps the gRPC port across restarts, so that clients can reconnect. */
-    public ServerOptions onOnePort() throws IOException {
+    public ServerOptions withFixedGrpcPort() throws IOException {
         return withArguments("--addr", "127.0.0.1:" + Ports.free(), "--http-addr", "127.0.0.1:0", "--data-dir", "data");
     }
 

@@ -172,7 +172,7 @@ final class Contents {
 
     /** Reading a producer's sequence numbers requires opening its stream, which increments its epoch. */
     private void addProducers(ManagedChannel channel) throws InterruptedException, StatusException, TimeoutException {
-        for (StoredData.NumberedProducer producer : StoredData.PRODUCERS) {
+        for (StoredData.RecordedProducer producer : StoredData.PRODUCERS) {
             try (ProducerStream stream = new ProducerStream(channel, producer.topic(), producer.id())) {
                 String heading = "producer %d in %s".formatted(producer.id(), producer.topic());
                 found.add(heading, List.of("epoch " + stream.ready().getProducerEpoch()));

@@ -36,30 +36,30 @@ final class QueuesAndUsers {
     private QueuesAndUsers() {}
 
     /** Creates a queue and a user for one run of the server. Runs are numbered from 0. */
-    static void write(String grpcAddress, String url, int life) throws IOException, InterruptedException {
-        String topic = "jobs-" + life;
-        String group = "workers-" + life;
+    static void write(String grpcAddress, String url, int runNumber) throws IOException, InterruptedException {
+        String topic = "jobs-" + runNumber;
+        String group = "workers-" + runNumber;
         send(
                 url,
                 "POST /api/v1/topics application/json {\"name\": \"%s\", \"config\": {\"keepUnsettled\": true}}"
                         .formatted(topic),
                 "PUT /api/v1/groups/%s application/json {\"ackMode\": \"QUEUE\", \"maxAttempts\": 7, \"brakePercent\": 100, \"filter\": \"kind = 'job'\"}"
                         .formatted(group),
-                "POST /api/v1/topics application/json {\"name\": \"later-%d\"}".formatted(life),
-                "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year".formatted(life, DELAY));
+                "POST /api/v1/topics application/json {\"name\": \"later-%d\"}".formatted(runNumber),
+                "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year".formatted(runNumber, DELAY));
         work(grpcAddress, topic, group);
         send(
                 url,
                 "PATCH /api/v1/topics/%s/groups/%s/messages/0/1 application/json {\"payload\": \"edited\", \"encoding\": \"utf8\"}"
                         .formatted(topic, group),
                 "POST /api/v1/access/users application/json {\"name\": \"%s\", \"password\": \"%s\", \"roles\": [\"billing\"]}"
-                        .formatted(USER + life, PASSWORD),
+                        .formatted(USER + runNumber, PASSWORD),
                 "POST /api/v1/access/rules application/json {\"role\": \"billing\", \"operations\": [\"consume\"], \"resource\": \"topic:%s\"}"
                         .formatted(topic),
                 "PUT /api/v1/access/quotas application/json {\"user\": \"%s\", \"connections\": 9}"
-                        .formatted(USER + life),
+                        .formatted(USER + runNumber),
                 "POST /api/v1/access/tokens application/json {\"label\": \"nightly\", \"owner\": \"%s\"}"
-                        .formatted(USER + life));
+                        .formatted(USER + runNumber));
     }
 
     private static void send(String url, String... requests) throws IOException, InterruptedException {
@@ -114,15 +114,15 @@ final class QueuesAndUsers {
                 "GET /api/v1/access/rules",
                 "GET /api/v1/access/quotas",
                 "GET /api/v1/access/tokens"));
-        for (int life = 0; life < 2; life++) {
-            String queue = "GET /api/v1/topics/jobs-%d/groups/workers-%d".formatted(life, life);
-            requests.add("GET /api/v1/groups/workers-" + life);
+        for (int runNumber = 0; runNumber < 2; runNumber++) {
+            String queue = "GET /api/v1/topics/jobs-%d/groups/workers-%d".formatted(runNumber, runNumber);
+            requests.add("GET /api/v1/groups/workers-" + runNumber);
             requests.add(queue + "/messages?state=dead&encoding=utf8");
             requests.add(queue + "/messages?state=parked&encoding=utf8");
-            RestValues.add(url, "GET /api/v1/access/me", USER + life + ":" + PASSWORD, found);
+            RestValues.add(url, "GET /api/v1/access/me", USER + runNumber + ":" + PASSWORD, found);
             found.add(
-                    "scheduled in later-" + life,
-                    List.of("messages " + RestValues.scheduledOrDue(url, "later-" + life)));
+                    "scheduled in later-" + runNumber,
+                    List.of("messages " + RestValues.scheduledOrDue(url, "later-" + runNumber)));
         }
         for (String request : requests) {
             RestValues.add(url, request, "", found);

@@ -30,12 +30,12 @@ public final class RecordCommand {
         Path recorded = Path.of(args[0]);
         Path released = Path.of(args[1]);
         Path work = Files.createTempDirectory(released, "data");
-        Observer observer = new Observer(recorded, work);
-        record(Observer.pages(released.resolve("docs")), recorded);
-        storeOnSingleNode(observer.serverIn("single"), recorded);
-        record(observer.singleNode(), recorded);
-        storeInCluster(Observer.withoutSignIn(observer.serverIn("cluster")), recorded);
-        record(observer.clusterNode(), recorded);
+        ReleaseInspector inspector = new ReleaseInspector(recorded, work);
+        record(ReleaseInspector.pages(released.resolve("docs")), recorded);
+        storeOnSingleNode(inspector.serverIn("single"), recorded);
+        record(inspector.singleNode(), recorded);
+        storeInCluster(ReleaseInspector.withoutSignIn(inspector.serverIn("cluster")), recorded);
+        record(inspector.clusterNode(), recorded);
         System.out.println("recorded in " + recorded);
         System.exit(0);
     }
@@ -57,18 +57,18 @@ public final class RecordCommand {
 
     private static void storeOnSingleNode(ServerOptions options, Path recorded)
             throws IOException, InterruptedException {
-        for (int life = 0; life < 2; life++) {
+        for (int runNumber = 0; runNumber < 2; runNumber++) {
             try (ServerProcess server = ServerProcess.start(small(options));
                     StoredData data = new StoredData(server.grpcAddress())) {
-                data.write(life);
-                QueuesAndUsers.write(server.grpcAddress(), server.httpUrl(), life);
-                if (life == 0) {
+                data.write(runNumber);
+                QueuesAndUsers.write(server.grpcAddress(), server.httpUrl(), runNumber);
+                if (runNumber == 0) {
                     server.terminate();
                     server.awaitExit(LIMIT);
                 }
             }
         }
-        DataArchive.pack(options.dataDirectory(), recorded.resolve(Observer.SINGLE_NODE + ".zip"));
+        DataArchive.pack(options.dataDirectory(), recorded.resolve(ReleaseInspector.SINGLE_NODE + ".zip"));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class RecordCommand {
                 remove(other, kept);
             }
             kept.kill();
-            DataArchive.pack(kept.dataDirectory(), recorded.resolve(Observer.CLUSTER_NODE + ".zip"));
+            DataArchive.pack(kept.dataDirectory(), recorded.resolve(ReleaseInspector.CLUSTER_NODE + ".zip"));
         }
     }
 
@@ -97,10 +97,10 @@ public final class RecordCommand {
         System.out.println(answer.lines(request));
     }
 
-    private static void store(Node node, int life) throws IOException, InterruptedException {
+    private static void store(Node node, int runNumber) throws IOException, InterruptedException {
         try (StoredData data = new StoredData(node.grpcAddress())) {
-            data.write(life);
+            data.write(runNumber);
         }
-        QueuesAndUsers.write(node.grpcAddress(), node.httpUrl(), life);
+        QueuesAndUsers.write(node.grpcAddress(), node.httpUrl(), runNumber);
     }
 }

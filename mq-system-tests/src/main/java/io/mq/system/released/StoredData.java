@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 final class StoredData implements Closeable {
 
     /** The topic and id of an idempotent producer. */
-    record NumberedProducer(String topic, long id) {}
+    record RecordedProducer(String topic, long id) {}
 
     private static final String ORDERS = "orders";
 
@@ -37,8 +37,8 @@ final class StoredData implements Closeable {
     private static final String TRIMMED = "trimmed";
 
     /** The first producer writes before and after the restart, and the second only after it. */
-    static final List<NumberedProducer> PRODUCERS =
-            List.of(new NumberedProducer(ORDERS, 1001), new NumberedProducer(ORDERS, 1002));
+    static final List<RecordedProducer> PRODUCERS =
+            List.of(new RecordedProducer(ORDERS, 1001), new RecordedProducer(ORDERS, 1002));
 
     private static final int PARTITIONS = 3;
     private static final int MESSAGES = 20;
@@ -71,69 +71,69 @@ final class StoredData implements Closeable {
     }
 
     /** Adds the data for one run of the server. Runs are numbered from 0. */
-    void write(int life) throws InterruptedException {
+    void write(int runNumber) throws InterruptedException {
         admin.createTopic(ORDERS, PARTITIONS, ALL_SET).join();
-        for (NumberedProducer producer : PRODUCERS.subList(0, life + 1)) {
-            publishNumbered(producer, life);
+        for (RecordedProducer producer : PRODUCERS.subList(0, runNumber + 1)) {
+            publishIdempotently(producer, runNumber);
         }
         for (Compression compression : Compression.values()) {
-            publishCompressed(compression, life);
+            publishCompressed(compression, runNumber);
         }
-        publishSingly(life);
-        useGroups(life);
-        deleteTopic("deleted-" + life);
-        alterTopic("altered-" + life);
+        publishSingly(runNumber);
+        useGroups(runNumber);
+        deleteTopic("deleted-" + runNumber);
+        alterTopic("altered-" + runNumber);
         trim();
     }
 
-    private void publishNumbered(NumberedProducer numbered, int life) {
-        try (Producer producer = client.producer(ProducerConfig.builder(numbered.topic())
-                .producerId(numbered.id())
+    private void publishIdempotently(RecordedProducer idempotent, int runNumber) {
+        try (Producer producer = client.producer(ProducerConfig.builder(idempotent.topic())
+                .producerId(idempotent.id())
                 .build())) {
             for (int i = 0; i < MESSAGES; i++) {
-                var unused = producer.send(Message.of("numbered %d of life %d".formatted(i, life))
+                var unused = producer.send(Message.of("numbered %d of life %d".formatted(i, runNumber))
                         .withKey("customer " + i % 7)
-                        .withHeader("producer", Long.toString(numbered.id())));
+                        .withHeader("producer", Long.toString(idempotent.id())));
             }
             // The last batch of each partition has one message.
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.flush();
-                var unused = producer.send(Message.of("last of life " + life).toPartition(partition));
+                var unused = producer.send(Message.of("last of life " + runNumber).toPartition(partition));
             }
         }
     }
 
-    private void publishCompressed(Compression compression, int life) {
+    private void publishCompressed(Compression compression, int runNumber) {
         try (Producer producer = client.producer(
                 ProducerConfig.builder(ORDERS).compression(compression).build())) {
             for (int i = 0; i < MESSAGES; i++) {
                 var unused = producer.send(Message.of("%s message %d of life %d, "
-                                .formatted(compression, i, life)
+                                .formatted(compression, i, runNumber)
                                 .repeat(5))
                         .withHeader("größe", "ü")
                         .toPartition(i % PARTITIONS));
             }
             producer.flush();
-            var unused = producer.send(Message.of(text(LARGE_BYTES)).toPartition(life));
+            var unused = producer.send(Message.of(text(LARGE_BYTES)).toPartition(runNumber));
         }
     }
 
-    private void publishSingly(int life) {
+    private void publishSingly(int runNumber) {
         PublishRequest.Builder request =
-                PublishRequest.newBuilder().setTopic(ORDERS).setPayload(ByteString.copyFromUtf8("single " + life));
+                PublishRequest.newBuilder().setTopic(ORDERS).setPayload(ByteString.copyFromUtf8("single " + runNumber));
         calls.publish(request.build());
         calls.publish(request.setKey(ByteString.EMPTY).clearPayload().build());
         calls.publish(request.setDlq(true).putHeaders("reason", "tried").build());
     }
 
-    private void useGroups(int life) {
-        commit("billing", 0, 5 + life);
-        commit("billing", 1, 3 + life);
-        commit("audit-" + life, 2, 1);
-        commit("forgotten-" + life, 0, 1);
-        admin.deleteGroup("forgotten-" + life).join();
-        commit("replayed-" + life, 1, 4);
-        admin.seek(ORDERS, "replayed-" + life, OptionalInt.of(1), StartFrom.offset(2), false)
+    private void useGroups(int runNumber) {
+        commit("billing", 0, 5 + runNumber);
+        commit("billing", 1, 3 + runNumber);
+        commit("audit-" + runNumber, 2, 1);
+        commit("forgotten-" + runNumber, 0, 1);
+        admin.deleteGroup("forgotten-" + runNumber).join();
+        commit("replayed-" + runNumber, 1, 4);
+        admin.seek(ORDERS, "replayed-" + runNumber, OptionalInt.of(1), StartFrom.offset(2), false)
                 .join();
     }
 

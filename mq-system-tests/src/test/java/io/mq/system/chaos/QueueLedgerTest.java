@@ -37,21 +37,21 @@ class QueueLedgerTest {
                 .forEach(offset -> ledger.stored(message(offset).build()));
     }
 
-    private Job.Delivery deliver(int offset, int attempt) {
+    private MessageHistory.Delivery deliver(int offset, int attempt) {
         return deliver(offset, attempt, "token-" + ledger.now(), streamOpenedAt);
     }
 
-    private Job.Delivery deliver(int offset, int attempt, String token, long askedAt) {
+    private MessageHistory.Delivery deliver(int offset, int attempt, String token, long askedAt) {
         return ledger.delivered(
                 message(offset).setDeliveryAttempt(attempt).setToken(token).build(), askedAt);
     }
 
-    private void settle(Job.Delivery delivery, Action action) {
+    private void settle(MessageHistory.Delivery delivery, Action action) {
         ledger.settling(delivery, action);
         ledger.settled(delivery, SettleResult.newBuilder().setAction(action).build());
     }
 
-    private void failAck(Job.Delivery delivery, String reason) {
+    private void failAck(MessageHistory.Delivery delivery, String reason) {
         ledger.settling(delivery, Action.ACK);
         ledger.settled(
                 delivery,
@@ -60,7 +60,7 @@ class QueueLedgerTest {
                         .build());
     }
 
-    private void bury(int offset, String cause, int attempts) {
+    private void deadLetter(int offset, String cause, int attempts) {
         ledger.deadLetter(message(offset)
                 .setOffset(ledger.now())
                 .putHeaders("mq.dead.partition", "0")
@@ -138,7 +138,7 @@ class QueueLedgerTest {
     @Test
     void ackWithAnUnknownOutcomeMayHaveCountedOrNot() {
         store(2);
-        Job.Delivery counted = deliver(0, 1);
+        MessageHistory.Delivery counted = deliver(0, 1);
         failAck(counted, "NOT_LEADER");
         ledger.settling(deliver(1, 1), Action.ACK);
         failAck(counted, "LEASE_LOST");
@@ -203,7 +203,7 @@ class QueueLedgerTest {
     @Test
     void messageThatComesWhileTheOneBeforeIsHeldIsReordered() {
         store(2);
-        Job.Delivery first = deliver(0, 1);
+        MessageHistory.Delivery first = deliver(0, 1);
         settle(deliver(1, 1), Action.ACK);
         settle(first, Action.ACK);
 
@@ -235,11 +235,11 @@ class QueueLedgerTest {
     void keyGoesOnAfterEachKindOfDeath() {
         store(4);
         ledger.settling(deliver(0, 1), Action.REJECT);
-        settle(deliver(1, Job.ATTEMPTS_MAX), Action.NACK);
+        settle(deliver(1, MessageHistory.ATTEMPTS_MAX), Action.NACK);
         settle(deliver(3, 1), Action.ACK);
-        bury(0, "rejected", 1);
-        bury(1, "attempts_exhausted", Job.ATTEMPTS_MAX);
-        bury(2, "lease_expired", Job.ATTEMPTS_MAX);
+        deadLetter(0, "rejected", 1);
+        deadLetter(1, "attempts_exhausted", MessageHistory.ATTEMPTS_MAX);
+        deadLetter(2, "lease_expired", MessageHistory.ATTEMPTS_MAX);
 
         assertThat(found()).isEmpty();
     }
@@ -248,8 +248,8 @@ class QueueLedgerTest {
     void secondDeadLetterIsWrong() {
         store(1);
         settle(deliver(0, 1), Action.REJECT);
-        bury(0, "rejected", 1);
-        bury(0, "rejected", 1);
+        deadLetter(0, "rejected", 1);
+        deadLetter(0, "rejected", 1);
 
         assertThat(found()).containsExactly("1 wrongly dead");
     }
@@ -257,10 +257,10 @@ class QueueLedgerTest {
     @Test
     void deadLetterIsWrongAfterAnAckBeforeTheLastAttemptOrWithoutAReject() {
         store(3);
-        settle(deliver(0, Job.ATTEMPTS_MAX), Action.ACK);
-        bury(0, "lease_expired", Job.ATTEMPTS_MAX);
-        bury(1, "lease_expired", 1);
-        bury(2, "rejected", 1);
+        settle(deliver(0, MessageHistory.ATTEMPTS_MAX), Action.ACK);
+        deadLetter(0, "lease_expired", MessageHistory.ATTEMPTS_MAX);
+        deadLetter(1, "lease_expired", 1);
+        deadLetter(2, "rejected", 1);
 
         assertThat(found()).containsExactly("3 wrongly dead");
     }

@@ -14,7 +14,7 @@ public final class QueueRound implements AutoCloseable {
 
     private final Workload workload = QueueWorkload.ofACluster(SEED);
     private final Findings findings = new Findings(System.out);
-    private final RoamingClients clients = new RoamingClients(Login.NONE);
+    private final FailoverClients clients = new FailoverClients(Login.NONE);
     private final List<String> addresses;
 
     /** Creates a round. The servers must keep their addresses across restarts. */

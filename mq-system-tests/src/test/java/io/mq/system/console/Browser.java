@@ -28,12 +28,12 @@ final class Browser implements AutoCloseable {
 
     private final ChromeDriver driver = Chromium.start();
     private final String url;
-    private Look look;
+    private ScreenProfile screen;
 
     Browser(String url) throws IOException {
         this.url = url;
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", resource("probe.js")));
-        use(Look.WIDE_LIGHT);
+        use(ScreenProfile.WIDE_LIGHT);
     }
 
     static String resource(String name) throws IOException {
@@ -52,9 +52,9 @@ final class Browser implements AutoCloseable {
                 .untilAsserted(assertion);
     }
 
-    Browser use(Look other) {
-        look = other;
-        look.applyTo(driver);
+    Browser use(ScreenProfile other) {
+        screen = other;
+        screen.applyTo(driver);
         return this;
     }
 
@@ -169,16 +169,16 @@ final class Browser implements AutoCloseable {
             driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("/axe.min.js")));
         }
         eventually(() -> assertThat(strings("return probe.flaws()"))
-                .as("%s at %s", name, look)
+                .as("%s at %s", name, screen)
                 .isEmpty());
-        Path picture = Files.createDirectories(PICTURES).resolve("%s-%s.png".formatted(name, look));
+        Path picture = Files.createDirectories(PICTURES).resolve("%s-%s.png".formatted(name, screen));
         Files.write(picture, driver.getScreenshotAs(OutputType.BYTES));
         return this;
     }
 
-    Browser checkInEachLook(String name) throws IOException {
-        Look before = look;
-        for (Look each : Look.values()) {
+    Browser checkOnEachScreen(String name) throws IOException {
+        ScreenProfile before = screen;
+        for (ScreenProfile each : ScreenProfile.values()) {
             use(each).drawn().check(name);
         }
         return use(before);

@@ -21,7 +21,7 @@ public final class ClusterWalk {
             browser.press("Drain " + nodeId)
                     .sees("you can stop it without a gap")
                     .check("drain");
-            browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkInEachLook("cluster-of-three");
+            browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkOnEachScreen("cluster-of-three");
             assertThat(api.get("cluster").toString()).containsOnlyOnce("\"draining\":true");
 
             // A drained node is not the leader, so it forwards this request, including the browser's origin headers.
@@ -46,7 +46,7 @@ public final class ClusterWalk {
 
     /** Cancels both dialogs, because the calling test still needs all three nodes. */
     private static void lookAtAddAndRemove(Browser browser, String nodeId) throws IOException {
-        browser.use(Look.NARROW_DARK).press("Add node").sees("--cluster-seeds").check("add-node");
+        browser.use(ScreenProfile.NARROW_DARK).press("Add node").sees("--cluster-seeds").check("add-node");
         browser.keys(ESCAPE).press("Remove " + nodeId).sees("goes on with 2 nodes, and stops when it loses one more");
         browser.fill("Type %s to confirm".formatted(nodeId), "other")
                 .keys(ENTER)

@@ -38,7 +38,7 @@ class ConsoleFigures {
         try (ServerProcess server =
                 ServerProcess.start(ServerOptions.in(directory).asShipped())) {
             fill(new Api(server.httpUrl(), Login.NONE));
-            Look.WIDE_LIGHT.applyTo(driver);
+            ScreenProfile.WIDE_LIGHT.applyTo(driver);
             driver.executeCdpCommand(
                     "Page.addScriptToEvaluateOnNewDocument", Map.of("source", Browser.resource("timing.js")));
             System.out.printf("%d topics, %d groups%n", TOPICS, GROUPS);

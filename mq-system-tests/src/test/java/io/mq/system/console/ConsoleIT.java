@@ -66,7 +66,7 @@ class ConsoleIT {
 
         browser = new Browser(server.httpUrl());
         browser.downloadTo(directory);
-        browser.open("").sees("Sign in to mq").checkInEachLook("sign-in");
+        browser.open("").sees("Sign in to mq").checkOnEachScreen("sign-in");
         signIn("root").sees("mq topic create orders").check("new-node");
 
         api.createTopic("orders");
@@ -81,7 +81,7 @@ class ConsoleIT {
 
     @BeforeEach
     void beginOnAWideScreen() {
-        browser.use(Look.WIDE_LIGHT);
+        browser.use(ScreenProfile.WIDE_LIGHT);
     }
 
     @AfterEach
@@ -114,17 +114,17 @@ class ConsoleIT {
         "access/users, root admin",
         "access/tokens, console root"
     })
-    void pageIsAtItsAddressAndAccessibleInEachLook(String address, String text) throws IOException {
+    void pageIsAtItsAddressAndAccessibleOnEachScreen(String address, String text) throws IOException {
         browser.open(address)
                 .sees(text)
-                .checkInEachLook(address.replaceAll("\\?.*", "").replace('/', '-'));
+                .checkOnEachScreen(address.replaceAll("\\?.*", "").replace('/', '-'));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"WIDE_LIGHT", "NARROW_DARK"})
-    void messageIsPublishedToANewTopicAndFoundByItsText(Look look) throws IOException {
-        String topic = "new-" + look;
-        browser.use(look)
+    void messageIsPublishedToANewTopicAndFoundByItsText(ScreenProfile screen) throws IOException {
+        String topic = "new-" + screen;
+        browser.use(screen)
                 .open("topics")
                 .press("Create topic")
                 .fill("Name", topic)
@@ -148,14 +148,14 @@ class ConsoleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
-    void groupMovesInAllItsTopicsOnlyAfterADryRun(Look look) throws IOException {
-        String group = "sought-" + look;
+    void groupMovesInAllItsTopicsOnlyAfterADryRun(ScreenProfile screen) throws IOException {
+        String group = "sought-" + screen;
         api.createTopic(group);
         api.publish(group, "one", "two");
         api.commit(group, group, 2);
         api.commit("orders", group, 3);
 
-        browser.use(look).open("groups/" + group).press("Seek").press("Dry run");
+        browser.use(screen).open("groups/" + group).press("Seek").press("Dry run");
         browser.sees("orders 0 3 0", "read 5 messages again").check("seek");
         assertThat(api.get("groups/" + group).get("lag").getAsLong()).isZero();
 
@@ -165,8 +165,8 @@ class ConsoleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
-    void oneDeadLetterIsEditedAndRedrivenAndTheOthersAreDiscarded(Look look) throws IOException {
-        String name = "jobs-" + look;
+    void oneDeadLetterIsEditedAndRedrivenAndTheOthersAreDiscarded(ScreenProfile screen) throws IOException {
+        String name = "jobs-" + screen;
         api.createTopic(name);
         api.call(
                 "POST",
@@ -175,7 +175,7 @@ class ConsoleIT {
         api.publish(name, "spam", "spam");
         List.of("misspelled", "unwanted", "unwanted").forEach(reason -> api.reject(name, name, reason));
 
-        browser.use(look).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
+        browser.use(screen).open("dead-letters/%s/%s".formatted(name, name)).sees("spam");
         browser.press("misspelled")
                 .seesNo("spam")
                 .press("0:0")
@@ -201,7 +201,7 @@ class ConsoleIT {
     }
 
     @Test
-    void letterThatSomebodyRedrivesMeanwhileIsNotDiscarded() {
+    void concurrentlyRedrivenDeadLetterIsNotDiscarded() {
         api.createTopic("raced");
         api.publish("raced", "healthy");
         api.reject("raced", "raced", "outage");
@@ -262,7 +262,7 @@ class ConsoleIT {
                             .setConsumerId("worker-1")
                             .build());
             browser.open("groups/idlers/members").sees("worker-1").check("group-members");
-            browser.use(Look.NARROW_DARK).check("group-members");
+            browser.use(ScreenProfile.NARROW_DARK).check("group-members");
         } finally {
             channel.shutdownNow();
         }
@@ -276,7 +276,7 @@ class ConsoleIT {
         browser.open("access/users").press("Quotas").sees("No quotas yet").press("Add quota");
         browser.fill("Name", "root").fill("Messages in/s", "50000").check("set-quota");
         browser.keys(ENTER).sees("user:root", "50,000").check("access-quotas");
-        browser.use(Look.NARROW_DARK).check("access-quotas");
+        browser.use(ScreenProfile.NARROW_DARK).check("access-quotas");
 
         browser.press("Delete quota of user:root").press("Delete").sees("No quotas yet");
     }
@@ -324,7 +324,7 @@ class ConsoleIT {
                 Map.of("payload", HOSTILE, "key", HOSTILE, "headers", Map.of(MARKUP, HOSTILE), "encoding", "utf8"));
         api.reject("hostile", "victim", HOSTILE);
 
-        browser.use(Look.NARROW_DARK).open("dead-letters/victim/hostile?message=0:0");
+        browser.use(ScreenProfile.NARROW_DARK).open("dead-letters/victim/hostile?message=0:0");
         browser.sees("Key " + HOSTILE_SHOWN, "Headers " + MARKUP + " " + HOSTILE_SHOWN, "Copy " + HOSTILE_SHOWN);
         browser.check("hostile").seesNo("\033", Character.toString(0x202e)).press("Export");
         Path export = directory.resolve("victim-hostile-dead.ndjson");

@@ -38,7 +38,7 @@ public class ConsolePage extends HttpServlet {
     public void init() {
         load(INDEX);
         load(FOLDER + "/");
-        policy = BrowserRules.policyOf(files.get(INDEX).text());
+        policy = SecurityHeaders.policyOf(files.get(INDEX).text());
     }
 
     private void load(String path) {
@@ -70,7 +70,7 @@ public class ConsolePage extends HttpServlet {
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = request.getServletPath() + Objects.toString(request.getPathInfo(), "");
         if (files.containsKey(path)) {
-            response.setHeader(BrowserRules.POLICY, policy);
+            response.setHeader(SecurityHeaders.POLICY, policy);
             (path.equals(INDEX) ? index(request) : files.get(path)).send(request, response);
         } else if (path.equals(FOLDER) || path.equals(FOLDER + "/")) {
             // Users often try this path. The redirect is relative, because a proxy may have added a prefix.

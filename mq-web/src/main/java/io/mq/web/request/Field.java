@@ -29,7 +29,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
     enum Form {
         TEXT("text"),
         NUMBER("a number"),
-        TRUTH("a boolean");
+        BOOLEAN("a boolean");
 
         private final String shown;
 
@@ -106,7 +106,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
             return wholeNumber(form, text, Long.MIN_VALUE, Long.MAX_VALUE);
         }
         if (type == Boolean.class) {
-            return truth(form, text);
+            return parseBoolean(form, text);
         }
         if (form != Form.TEXT) {
             throw invalid(name, "must be text%s, found %s".formatted(example(), form.shown));
@@ -130,7 +130,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
     private long wholeNumber(Form form, String text, long typeMin, long typeMax) {
         long min = Math.max(typeMin, bounds.map(Within::min).orElse(typeMin));
         long max = Math.min(typeMax, bounds.map(Within::max).orElse(typeMax));
-        if (form != Form.TRUTH
+        if (form != Form.BOOLEAN
                 && text.length() <= DIGITS_MAX
                 && NUMBER.matcher(text).matches()) {
             try {
@@ -143,14 +143,14 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
             }
         }
         // The range of the Java type is no help if the input is not an integer at all.
-        boolean isRangeTold = bounds.isPresent() || WHOLE_NUMBER.matcher(text).matches();
+        boolean showsRange = bounds.isPresent() || WHOLE_NUMBER.matcher(text).matches();
         throw invalid(
                 name,
                 "must be a whole number%s, found %s"
-                        .formatted(isRangeTold ? " from %d to %d".formatted(min, max) : "", shown(text)));
+                        .formatted(showsRange ? " from %d to %d".formatted(min, max) : "", shown(text)));
     }
 
-    private boolean truth(Form form, String text) {
+    private boolean parseBoolean(Form form, String text) {
         if (form != Form.NUMBER && text.equalsIgnoreCase("true")) {
             return true;
         }

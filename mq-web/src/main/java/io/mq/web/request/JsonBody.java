@@ -121,8 +121,8 @@ public class JsonBody implements MessageBodyReader<Record> {
         return switch (event) {
             case VALUE_STRING -> field.read(Form.TEXT, text(parser, field.name()));
             case VALUE_NUMBER -> field.read(Form.NUMBER, parser.getString());
-            case VALUE_TRUE -> field.read(Form.TRUTH, "true");
-            case VALUE_FALSE -> field.read(Form.TRUTH, "false");
+            case VALUE_TRUE -> field.read(Form.BOOLEAN, "true");
+            case VALUE_FALSE -> field.read(Form.BOOLEAN, "false");
             default -> throw Field.invalid(field.name(), "must be a single JSON value, found " + shown(event));
         };
     }
@@ -134,13 +134,13 @@ public class JsonBody implements MessageBodyReader<Record> {
         }
         List<Object> elements = new ArrayList<>();
         for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
-            requireRoom(name, elements.size());
+            requireBelowEntryLimit(name, elements.size());
             elements.add(element(parser, event, type.isRecord() ? name + "[" + elements.size() + "]" : name, type));
         }
         return elements;
     }
 
-    private static void requireRoom(String name, int entries) {
+    private static void requireBelowEntryLimit(String name, int entries) {
         if (entries == ENTRIES_MAX) {
             throw Field.invalid(name, "must have at most %d entries in a JSON body; send fewer".formatted(ENTRIES_MAX));
         }
@@ -155,7 +155,7 @@ public class JsonBody implements MessageBodyReader<Record> {
     private static Map<String, String> texts(JsonParser parser, String name) {
         Map<String, String> texts = new LinkedHashMap<>();
         while (parser.next() == Event.KEY_NAME) {
-            requireRoom(name, texts.size());
+            requireBelowEntryLimit(name, texts.size());
             String key = text(parser, name);
             Field field = new Field(name + "." + key, String.class, true, Optional.empty());
             Object value = value(parser, parser.next(), field);

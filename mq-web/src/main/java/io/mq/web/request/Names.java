@@ -36,7 +36,7 @@ final class Names {
      */
     static BrokerException unknown(
             String parent, String unknown, Collection<String> known, Collection<String> suggested) {
-        String name = told(unknown);
+        String name = truncated(unknown);
         String nearest = NearestName.find(name, suggested, Integer.MAX_VALUE).orElseThrow();
         return BrokerException.of(
                 Reason.INVALID_FIELD,
@@ -47,10 +47,10 @@ final class Names {
 
     /** Creates the error for a parameter in a request that accepts none. */
     static BrokerException unexpected(String unknown, String reason) {
-        return Field.invalid(told(unknown), "is not known here: " + reason);
+        return Field.invalid(truncated(unknown), "is not known here: " + reason);
     }
 
-    private static String told(String name) {
+    private static String truncated(String name) {
         if (name.isEmpty()) {
             return "''";
         }

@@ -47,7 +47,7 @@ public class RequestHead implements ContainerRequestFilter {
             request.setRequestUri(UriBuilder.fromUri(uri).replaceQuery(query).build());
         }
         requireReadableBody(request);
-        simplifyWish(request);
+        normalizeAccept(request);
     }
 
     private static int endOfName(String parameter) {
@@ -82,20 +82,20 @@ public class RequestHead implements ContainerRequestFilter {
      * parameters to the response, so it would find no writer for {@code APPLICATION/JSON}, or declare the wrong
      * charset.
      */
-    private static void simplifyWish(ContainerRequestContext request) {
-        String wish = "";
+    private static void normalizeAccept(ContainerRequestContext request) {
+        String accept = "";
         try {
-            wish = request.getAcceptableMediaTypes().stream()
+            accept = request.getAcceptableMediaTypes().stream()
                     .map(RequestHead::simplified)
                     .filter(type -> !type.startsWith(ERRORS))
                     .collect(Collectors.joining(","));
         } catch (ProcessingException | IllegalArgumentException e) {
             // A malformed Accept header is ignored.
         }
-        if (wish.isEmpty()) {
+        if (accept.isEmpty()) {
             request.getHeaders().remove(HttpHeaders.ACCEPT);
         } else {
-            request.getHeaders().putSingle(HttpHeaders.ACCEPT, wish);
+            request.getHeaders().putSingle(HttpHeaders.ACCEPT, accept);
         }
     }
 

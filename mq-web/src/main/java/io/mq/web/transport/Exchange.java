@@ -35,7 +35,7 @@ public final class Exchange {
 
     private final HttpMemory.Charge request;
     private final HttpMemory.Charge response;
-    private final Pace pace = new Pace();
+    private final StallDetector stalls = new StallDetector();
 
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
@@ -126,7 +126,7 @@ public final class Exchange {
 
     /** Sets how long the client may read nothing before it is disconnected. */
     public void setIdleMax(Duration idleMax) {
-        pace.setIdleMax(idleMax);
+        stalls.setIdleMax(idleMax);
     }
 
     /** @param isReceiving whether the node is waiting for more of the request body */
@@ -135,7 +135,7 @@ public final class Exchange {
     }
 
     void received(int bytes) {
-        pace.moved(bytes);
+        stalls.moved(bytes);
     }
 
     /** Counts bytes of the response until they are {@link #sent}. */
@@ -153,7 +153,7 @@ public final class Exchange {
     }
 
     void sent(int bytes) {
-        pace.moved(bytes);
+        stalls.moved(bytes);
         CompletableFuture<Void> drained;
         synchronized (this) {
             unsentBytes -= bytes;
@@ -189,13 +189,13 @@ public final class Exchange {
         close();
     }
 
-    /** Called once in each {@link Pace#TICK}. */
+    /** Called once in each {@link StallDetector#TICK}. */
     void check(boolean areRequestsContended, boolean areResponsesContended) {
         if (!connection.isOpen() || !channel.isOpen()) {
             close();
         } else if (isReceiving
-                ? pace.tick(areRequestsContended)
-                : !whenSent().isDone() && pace.tick(areResponsesContended)) {
+                ? stalls.tick(areRequestsContended)
+                : !whenSent().isDone() && stalls.tick(areResponsesContended)) {
             abort();
         }
     }

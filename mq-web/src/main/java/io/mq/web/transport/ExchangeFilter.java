@@ -98,7 +98,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
-        long tick = Pace.TICK.toMillis();
+        long tick = StallDetector.TICK.toMillis();
         var unused = filter.timer.scheduleWithFixedDelay(filter::check, tick, tick, TimeUnit.MILLISECONDS);
         return filter;
     }
@@ -136,7 +136,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         };
     }
 
-    /** Disconnects stalled clients. Called once per {@link Pace#TICK}. */
+    /** Disconnects stalled clients. Called once per {@link StallDetector#TICK}. */
     public synchronized void check() {
         exchanges.check();
         connections.check();

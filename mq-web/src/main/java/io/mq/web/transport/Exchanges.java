@@ -115,7 +115,7 @@ final class Exchanges {
         headBytes.addAndGet(-acquiredHeadBytes);
     }
 
-    /** Disconnects stalled clients, and frees what closed connections held. Called once in each {@link Pace#TICK}. */
+    /** Disconnects stalled clients, and frees what closed connections held. Called once in each {@link StallDetector#TICK}. */
     void check() {
         boolean areRequestsContended = requests.isContended();
         boolean areResponsesContended = responses.isContended();

@@ -38,10 +38,10 @@ public interface Peer {
      * Starts the broker and waits until all its nodes accept requests.
      *
      * @param directory an existing empty directory for the broker's files
-     * @param leftovers the cleanup registry, to which each process must be added before waiting for it
+     * @param cleanup the cleanup registry, to which each process must be added before waiting for it
      * @throws IOException if the broker exits during startup; the message includes its output
      */
-    RunningBroker start(Path directory, Topology topology, Leftovers leftovers) throws IOException;
+    RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException;
 
     /**
      * Connects to a running broker, which may have been started by another process.

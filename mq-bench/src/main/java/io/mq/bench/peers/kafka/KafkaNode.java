@@ -1,7 +1,7 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.system.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,18 +64,18 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
      *
      * @param settings the settings shared by all nodes
      */
-    BrokerProcess format(List<KafkaNode> all, Map<String, String> settings, Leftovers leftovers) throws IOException {
+    BrokerProcess format(List<KafkaNode> all, Map<String, String> settings, CleanupStack cleanup) throws IOException {
         Files.createDirectories(directory);
         Files.writeString(file(), print(properties(all, settings)));
-        return launch(leftovers, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file().toString());
+        return launch(cleanup, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file().toString());
     }
 
     /** Starts the node without waiting for it to be ready. */
-    BrokerProcess launch(Leftovers leftovers) throws IOException {
-        return launch(leftovers, "kafka.Kafka", file().toString());
+    BrokerProcess launch(CleanupStack cleanup) throws IOException {
+        return launch(cleanup, "kafka.Kafka", file().toString());
     }
 
-    private BrokerProcess launch(Leftovers leftovers, String mainClass, String... arguments) throws IOException {
+    private BrokerProcess launch(CleanupStack cleanup, String mainClass, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(JVM);
@@ -83,7 +83,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
         command.add(libraries().resolve("*").toString());
         command.add(mainClass);
         command.addAll(List.of(arguments));
-        return leftovers.own(() -> BrokerProcess.launch(directory, command));
+        return cleanup.own(() -> BrokerProcess.launch(directory, command));
     }
 
     private Map<String, String> properties(List<KafkaNode> all, Map<String, String> settings) {

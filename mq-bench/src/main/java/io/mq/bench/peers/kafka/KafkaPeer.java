@@ -1,7 +1,7 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.RunningBroker;
@@ -21,12 +21,12 @@ import org.apache.kafka.common.utils.AppInfoParser;
 public final class KafkaPeer implements Peer {
 
     private final String name;
-    private final boolean isForced;
+    private final boolean usesFsync;
     private final Map<String, String> tuned;
 
-    private KafkaPeer(String name, boolean isForced, Map<String, String> tuned) {
+    private KafkaPeer(String name, boolean usesFsync, Map<String, String> tuned) {
         this.name = name;
-        this.isForced = isForced;
+        this.usesFsync = usesFsync;
         this.tuned = tuned;
     }
 
@@ -61,7 +61,7 @@ public final class KafkaPeer implements Peer {
 
     @Override
     public String durability(Topology topology) {
-        String onOne = isForced ? "fsync per append" : "page cache";
+        String onOne = usesFsync ? "fsync per append" : "page cache";
         return topology.isCluster() ? onOne + " on all replicas in sync" : onOne;
     }
 
@@ -94,8 +94,8 @@ public final class KafkaPeer implements Peer {
     }
 
     private String server(Topology topology) {
-        String changed = print(KafkaServer.settings(topology, isForced));
-        return isForced ? changed : changed + ", log.flush.interval.messages=default (none)";
+        String changed = print(KafkaServer.settings(topology, usesFsync));
+        return usesFsync ? changed : changed + ", log.flush.interval.messages=default (none)";
     }
 
     private String producer(PublishMode mode) {
@@ -117,8 +117,8 @@ public final class KafkaPeer implements Peer {
     }
 
     @Override
-    public RunningBroker start(Path directory, Topology topology, Leftovers leftovers) throws IOException {
-        return KafkaServer.start(directory, topology, isForced, leftovers);
+    public RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException {
+        return KafkaServer.start(directory, topology, usesFsync, cleanup);
     }
 
     @Override

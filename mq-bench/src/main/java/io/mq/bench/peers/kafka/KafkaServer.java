@@ -1,7 +1,7 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class KafkaServer {
     private KafkaServer() {}
 
     /** Returns the non-default settings shared by all nodes. */
-    static Map<String, String> settings(Topology topology, boolean isForced) {
+    static Map<String, String> settings(Topology topology, boolean usesFsync) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("offsets.topic.replication.factor", Integer.toString(topology.nodes()));
         if (topology.isCluster()) {
@@ -41,27 +41,27 @@ final class KafkaServer {
         // Workers get their assignments through heartbeats, and all must be active when the measurement starts.
         settings.put("group.share.heartbeat.interval.ms", "1000");
         settings.put("group.share.min.heartbeat.interval.ms", "1000");
-        if (isForced) {
+        if (usesFsync) {
             settings.put("log.flush.interval.messages", "1");
         }
         return settings;
     }
 
-    static RunningBroker start(Path directory, Topology topology, boolean isForced, Leftovers leftovers)
+    static RunningBroker start(Path directory, Topology topology, boolean usesFsync, CleanupStack cleanup)
             throws IOException {
         List<KafkaNode> nodes = IntStream.rangeClosed(1, topology.nodes())
                 .mapToObj(id -> KafkaNode.choose(id, directory))
                 .toList();
         List<BrokerProcess> formats = new ArrayList<>();
         for (KafkaNode node : nodes) {
-            formats.add(node.format(nodes, settings(topology, isForced), leftovers));
+            formats.add(node.format(nodes, settings(topology, usesFsync), cleanup));
         }
         for (BrokerProcess format : formats) {
             format.awaitSuccess();
         }
         List<BrokerProcess> processes = new ArrayList<>();
         for (KafkaNode node : nodes) {
-            processes.add(node.launch(leftovers));
+            processes.add(node.launch(cleanup));
         }
         for (int i = 0; i < nodes.size(); i++) {
             processes.get(i).awaitPort(nodes.get(i).port());

@@ -1,6 +1,6 @@
 package io.mq.bench.peers.mq;
 
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.system.cluster.Cluster;
@@ -20,8 +20,8 @@ final class MqCluster {
 
     private MqCluster() {}
 
-    static RunningBroker start(ServerOptions options, Topology topology, Leftovers leftovers) throws IOException {
-        Cluster cluster = leftovers.own(() -> launch(options, topology));
+    static RunningBroker start(ServerOptions options, Topology topology, CleanupStack cleanup) throws IOException {
+        Cluster cluster = cleanup.own(() -> launch(options, topology));
         try {
             cluster.awaitReady(READY_LIMIT);
         } catch (StuckException e) {

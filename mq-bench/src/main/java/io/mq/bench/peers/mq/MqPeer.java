@@ -1,7 +1,7 @@
 package io.mq.bench.peers.mq;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.QueueClient;
@@ -72,13 +72,13 @@ public final class MqPeer implements Peer {
     }
 
     @Override
-    public RunningBroker start(Path directory, Topology topology, Leftovers leftovers) throws IOException {
+    public RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException {
         ServerOptions options = ServerOptions.in(directory).asShipped();
-        return topology.isCluster() ? MqCluster.start(options, topology, leftovers) : startAlone(options, leftovers);
+        return topology.isCluster() ? MqCluster.start(options, topology, cleanup) : startAlone(options, cleanup);
     }
 
-    private static RunningBroker startAlone(ServerOptions options, Leftovers leftovers) throws IOException {
-        ServerProcess server = leftovers.own(() -> ServerProcess.launch(options));
+    private static RunningBroker startAlone(ServerOptions options, CleanupStack cleanup) throws IOException {
+        ServerProcess server = cleanup.own(() -> ServerProcess.launch(options));
         server.awaitReady();
         return new RunningBroker(List.of(server.grpcAddress()), List.of(server.pid()));
     }

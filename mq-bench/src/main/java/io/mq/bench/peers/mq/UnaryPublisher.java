@@ -33,7 +33,7 @@ final class UnaryPublisher implements Publisher {
                         .setTopic(topic)
                         .setPayload(UnsafeByteOperations.unsafeWrap(payload))
                         .build(),
-                new WindowAnswer<>(window));
+                new WindowReleasingObserver<>(window));
     }
 
     @Override

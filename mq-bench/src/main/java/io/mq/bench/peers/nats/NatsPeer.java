@@ -1,7 +1,7 @@
 package io.mq.bench.peers.nats;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.RunningBroker;
@@ -78,8 +78,8 @@ public final class NatsPeer implements Peer {
     }
 
     @Override
-    public RunningBroker start(Path directory, Topology topology, Leftovers leftovers) throws IOException {
-        return NatsServer.start(executable(), directory, topology, leftovers);
+    public RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException {
+        return NatsServer.start(executable(), directory, topology, cleanup);
     }
 
     private static Path executable() throws IOException {

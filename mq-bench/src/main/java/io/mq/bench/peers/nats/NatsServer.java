@@ -1,7 +1,7 @@
 package io.mq.bench.peers.nats;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.Leftovers;
+import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.system.process.Ports;
@@ -39,7 +39,7 @@ final class NatsServer {
         }
     }
 
-    static RunningBroker start(Path executable, Path directory, Topology topology, Leftovers leftovers)
+    static RunningBroker start(Path executable, Path directory, Topology topology, CleanupStack cleanup)
             throws IOException {
         List<Node> nodes = IntStream.rangeClosed(1, topology.nodes())
                 .mapToObj(id -> new Node(id, Ports.free(), Ports.free()))
@@ -51,7 +51,7 @@ final class NatsServer {
             if (topology.isCluster()) {
                 command.addAll(joining(node, nodes));
             }
-            processes.add(leftovers.own(() -> BrokerProcess.launch(own, command)));
+            processes.add(cleanup.own(() -> BrokerProcess.launch(own, command)));
         }
         for (int i = 0; i < nodes.size(); i++) {
             processes.get(i).awaitPort(nodes.get(i).port());

@@ -42,10 +42,10 @@ final class AckLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The workers run in the background until they are closed.
-    public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
-        long messages = effort.storedMessages(BYTES);
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+        long messages = budget.storedMessages(BYTES);
         ConsumeLoad.store(client, topic, PublishMode.JOBS, messages, BYTES);
-        SampledRate rate = new SampledRate(effort.warmUp(), effort.measured());
+        SampledRate rate = new SampledRate(budget.warmUp(), budget.measured());
         for (int pass = 0; !rate.isComplete(); pass++) {
             Acknowledgements confirmed = new Acknowledgements();
             try (Closeable group =

@@ -26,11 +26,11 @@ final class ConsumeLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
-        long messages = effort.storedMessages(bytes);
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+        long messages = budget.storedMessages(bytes);
         store(client, topic, PublishMode.BATCHED, messages, bytes);
-        passes(client, topic, messages, effort.warmUp().toNanos());
-        return List.of(passes(client, topic, messages, effort.measured().toNanos()));
+        passes(client, topic, messages, budget.warmUp().toNanos());
+        return List.of(passes(client, topic, messages, budget.measured().toNanos()));
     }
 
     static void store(BrokerClient client, String topic, PublishMode mode, long messages, int bytes)

@@ -39,9 +39,9 @@ class EndToEndLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The consumer runs in the background until it is closed.
-    public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
-        long warmUp = messages(effort.warmUp());
-        long measured = messages(effort.measured());
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+        long warmUp = messages(budget.warmUp());
+        long measured = messages(budget.measured());
         Delays delays = new Delays(probes() + warmUp, measured);
         Acknowledgements acknowledgements = new Acknowledgements();
         try (Publisher publisher = client.publisher(topic, PublishMode.PROMPT, acknowledgements);

@@ -19,5 +19,5 @@ interface Load {
     }
 
     /** @param topic an existing empty topic */
-    List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException;
+    List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException;
 }

@@ -28,8 +28,8 @@ final class PublishLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, Effort effort) throws IOException, InterruptedException {
-        return List.of(rate(client, topic, effort.warmUp(), effort.measured()));
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+        return List.of(rate(client, topic, budget.warmUp(), budget.measured()));
     }
 
     /** Publishes through the warm-up and the measured interval, and returns the acknowledged messages per second. */

@@ -66,19 +66,19 @@ public enum Workload {
     }
 
     /** Warms up the client and the broker before the first workload, so that startup costs are not measured. */
-    public static void warmUp(BrokerClient client, Effort effort) throws IOException, InterruptedException {
+    public static void warmUp(BrokerClient client, MeasurementBudget budget) throws IOException, InterruptedException {
         client.createTopic(WARM_UP);
         double unused = new PublishLoad(PublishMode.BATCHED, WARM_UP_BYTES)
-                .rate(client, WARM_UP, effort.firstWarmUp(), Duration.ZERO);
+                .rate(client, WARM_UP, budget.firstWarmUp(), Duration.ZERO);
     }
 
     /**
      * Runs this workload and returns the statistics defined by {@link #measure}. It can run only once per broker,
      * because it creates its topic.
      */
-    public List<Double> run(BrokerClient client, Effort effort) throws IOException, InterruptedException {
+    public List<Double> run(BrokerClient client, MeasurementBudget budget) throws IOException, InterruptedException {
         client.createTopic(label);
-        return load.run(client, label, effort);
+        return load.run(client, label, budget);
     }
 
     @Override

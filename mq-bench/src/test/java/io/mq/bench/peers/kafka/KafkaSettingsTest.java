@@ -16,7 +16,7 @@ class KafkaSettingsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsTunedTakesThePlaceOfWhatIsAdvised(PublishMode mode) {
+    void overridesReplaceRecommendedSettings(PublishMode mode) {
         assertThat(KafkaSettings.producer(mode, Map.of("linger.ms", "50", "compression.type", "lz4")))
                 .containsEntry("linger.ms", "50")
                 .containsEntry("compression.type", "lz4")
@@ -49,7 +49,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void whatIsAdvisedIsTakenByKafka() {
+    void kafkaAcceptsRecommendedSettings() {
         assertThatCode(() -> KafkaSettings.requireValid(Map.of())).doesNotThrowAnyException();
         assertThatCode(() -> KafkaSettings.requireValid(Map.of("linger.ms", "100", "batch.size", "100000")))
                 .doesNotThrowAnyException();
@@ -63,7 +63,7 @@ class KafkaSettingsTest {
         "acks, 1, idempotent",
         "bootstrap.servers, elsewhere:9092, 'bootstrap.servers' is set by the benchmark and cannot be overridden"
     })
-    void whatKafkaWouldNotTakeIsNamed(String key, String value, String problem) {
+    void invalidSettingIsReported(String key, String value, String problem) {
         // Kafka rejects acks=1 only if idempotence is enabled explicitly.
         Map<String, String> tuned =
                 key.equals("acks") ? Map.of(key, value, "enable.idempotence", "true") : Map.of(key, value);

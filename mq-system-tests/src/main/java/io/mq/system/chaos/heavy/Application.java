@@ -72,11 +72,11 @@ final class Application {
      * Runs tasks 0 to {@code tasks - 1} in parallel and waits for them. A thread whose call is refused skips its
      * remaining tasks.
      */
-    void inParallel(int threads, int tasks, Dice dice, BiConsumer<Integer, Dice> task) {
+    void inParallel(int threads, int tasks, RandomChoices choices, BiConsumer<Integer, RandomChoices> task) {
         List<CompletableFuture<Void>> running = new ArrayList<>();
         for (int thread = 0; thread < Math.min(threads, tasks); thread++) {
             int first = thread;
-            Dice own = dice.split();
+            RandomChoices own = choices.split();
             running.add(round.start(name, () -> {
                 for (int i = first; i < tasks && !round.isOver(); i += threads) {
                     task.accept(i, own);

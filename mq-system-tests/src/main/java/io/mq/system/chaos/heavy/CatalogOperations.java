@@ -42,11 +42,11 @@ final class CatalogOperations {
 
     private CatalogOperations() {}
 
-    static void manyPartitions(Application app, Dice dice) {
-        int partitions = dice.upTo(TOPIC_PARTITIONS_MAX);
-        int topics = dice.upTo(Math.min(TOPICS_MAX, PARTITIONS_MAX / partitions));
+    static void manyPartitions(Application app, RandomChoices choices) {
+        int partitions = choices.upTo(TOPIC_PARTITIONS_MAX);
+        int topics = choices.upTo(Math.min(TOPICS_MAX, PARTITIONS_MAX / partitions));
         app.begins("%d topics of %d partitions, with a message in each".formatted(topics, partitions));
-        app.inParallel(THREADS, topics, dice, (i, own) -> {
+        app.inParallel(THREADS, topics, choices, (i, own) -> {
             Topic topic = app.createTopic("-" + i, partitions);
             for (int partition = 0; partition < partitions; partition++) {
                 topic.publish(partition, Topic.message(own.bytes(100)));
@@ -61,23 +61,23 @@ final class CatalogOperations {
         }
     }
 
-    static void manyGroups(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
-        int groups = dice.upTo(GROUPS_MAX);
-        int chars = dice.upTo(METADATA_CHARS_MAX);
+    static void manyGroups(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(TOPIC_PARTITIONS_MAX));
+        int groups = choices.upTo(GROUPS_MAX);
+        int chars = choices.upTo(METADATA_CHARS_MAX);
         app.begins("%d groups commit in %d partitions, with metadata of %d characters"
                 .formatted(groups, topic.partitions(), chars));
-        app.inParallel(4 * THREADS, groups, dice, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
+        app.inParallel(4 * THREADS, groups, choices, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
         listAll(app);
     }
 
-    private static void commitEverywhere(Topic topic, String group, Dice dice, int chars) {
+    private static void commitEverywhere(Topic topic, String group, RandomChoices choices, int chars) {
         Application app = topic.owner();
         Map<Integer, Integer> metadataHashes = new ConcurrentHashMap<>();
         app.expect(api -> findLostCommit(api, topic.name(), group, metadataHashes));
         for (int partition = 0; partition < topic.partitions(); partition++) {
-            String metadata = dice.text(chars);
-            if (dice.oneIn(8)) {
+            String metadata = choices.text(chars);
+            if (choices.oneIn(8)) {
                 Map<String, ?> commit =
                         Map.of("topic", topic.name(), "partition", partition, "offset", 0, "metadata", metadata);
                 app.send(api -> api.rest("PUT", "groups/%s/offsets".formatted(group), commit));
@@ -114,15 +114,15 @@ final class CatalogOperations {
     }
 
     /** Creates state for every group in every partition. One call per group reaches the product of two limits. */
-    static void wideGroups(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
-        int groups = dice.upTo(GROUPS_MAX);
-        boolean areQueues = dice.oneIn(2);
-        int filterTerms = dice.oneIn(2) ? 0 : dice.upTo(FILTER_TERMS_MAX);
+    static void wideGroups(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(TOPIC_PARTITIONS_MAX));
+        int groups = choices.upTo(GROUPS_MAX);
+        boolean areQueues = choices.oneIn(2);
+        int filterTerms = choices.oneIn(2) ? 0 : choices.upTo(FILTER_TERMS_MAX);
         app.begins("%d %s groups on %d partitions, with filters of %d terms"
                 .formatted(groups, areQueues ? "queue" : "log", topic.partitions(), filterTerms));
-        app.inParallel(THREADS, topic.partitions(), dice, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
-        app.inParallel(THREADS, groups, dice, (i, own) -> {
+        app.inParallel(THREADS, topic.partitions(), choices, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
+        app.inParallel(THREADS, groups, choices, (i, own) -> {
             String group = app.group("-" + i);
             if (filterTerms > 0) {
                 String filter = IntStream.range(0, filterTerms)
@@ -152,13 +152,13 @@ final class CatalogOperations {
     }
 
     /** Opens and closes many streams at once: group members, subscribers without a group, and idempotent producers. */
-    static void manyStreams(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(TOPIC_PARTITIONS_MAX));
+    static void manyStreams(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(TOPIC_PARTITIONS_MAX));
         String group = app.group("");
-        int streams = dice.upTo(STREAMS_MAX);
+        int streams = choices.upTo(STREAMS_MAX);
         Duration time = Duration.ofSeconds(3);
         app.begins("%d streams on %d partitions".formatted(streams, topic.partitions()));
-        app.inParallel(streams, streams, dice, (i, own) -> {
+        app.inParallel(streams, streams, choices, (i, own) -> {
             if (i < THREADS) {
                 topic.publish(i % topic.partitions(), Topic.message(own.bytes(100)));
             }
@@ -179,13 +179,13 @@ final class CatalogOperations {
                         MessageQueueServiceGrpc.getSubscribeMethod(), List.of(subscribe), time, any -> true));
             }
         });
-        SlowClientOperations.catchUp(app, dice);
+        SlowClientOperations.catchUp(app, choices);
     }
 
-    static void manyRoles(Application app, Dice dice) {
-        int users = dice.upTo(100);
-        int rolesMax = dice.upTo(2000);
-        int chars = dice.upTo(ROLE_CHARS_MAX);
+    static void manyRoles(Application app, RandomChoices choices) {
+        int users = choices.upTo(100);
+        int rolesMax = choices.upTo(2000);
+        int chars = choices.upTo(ROLE_CHARS_MAX);
         app.begins("%d users with up to %d roles of %d characters".formatted(users, rolesMax, chars));
         Map<String, Integer> roleHashes = new ConcurrentHashMap<>();
         app.expect(api -> {
@@ -198,7 +198,7 @@ final class CatalogOperations {
                     "a user of %s is missing or has different roles".formatted(app.name()));
         });
         // Each user has its own thread, so that one refusal does not skip other users.
-        app.inParallel(users, users, dice, (i, own) -> {
+        app.inParallel(users, users, choices, (i, own) -> {
             String user = app.name() + "-" + i;
             Set<String> roles = IntStream.range(0, own.upTo(rolesMax))
                     .mapToObj(role -> own.text(chars))

@@ -83,7 +83,7 @@ public final class HeavyRun {
             while (number < rounds && round.findings().isEmpty()) {
                 number++;
                 round = new Round(cluster.nodes());
-                play(cluster, round, number, operations, new Dice(HeavyReport.seedOfRound(seed, number)));
+                play(cluster, round, number, operations, new RandomChoices(HeavyReport.seedOfRound(seed, number)));
             }
             return new HeavyReport(
                     seed,
@@ -126,22 +126,22 @@ public final class HeavyRun {
         return options.serverJar == null ? server : server.withJar(options.serverJar);
     }
 
-    private void play(Cluster cluster, Round round, int number, List<Operation> operations, Dice dice)
+    private void play(Cluster cluster, Round round, int number, List<Operation> operations, RandomChoices choices)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        Node victim = dice.oneOf(cluster.nodes());
-        startObservers(round, dice.oneOf(cluster.nodes()));
+        Node victim = choices.oneOf(cluster.nodes());
+        startObservers(round, choices.oneOf(cluster.nodes()));
         List<Application> applications = new ArrayList<>();
         List<CompletableFuture<Void>> load = startDeletions(round);
         for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
-            Operation operation = dice.oneOf(operations);
+            Operation operation = choices.oneOf(operations);
             Application app =
-                    new Application("r%d.%d-%s".formatted(number, i, operation), round, dice.oneOf(cluster.nodes()));
-            Dice own = dice.split();
+                    new Application("r%d.%d-%s".formatted(number, i, operation), round, choices.oneOf(cluster.nodes()));
+            RandomChoices own = choices.split();
             applications.add(app);
             load.add(round.start(app.name(), () -> operation.run(app, own)));
         }
-        awaitLoad(round, load, Duration.ofMillis(dice.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
+        awaitLoad(round, load, Duration.ofMillis(choices.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
         reportDeaths(round);
         Duration stall = judgeStalls(round);
         round.endByKilling(victim);
@@ -295,7 +295,7 @@ public final class HeavyRun {
     private void check(Round round, Api api, List<Application> applications) throws InterruptedException {
         for (Application app : applications) {
             for (Promise promise : app.promises()) {
-                Optional<String> breach = findLastingBreach(round, api, promise);
+                Optional<String> breach = findPersistentBreach(round, api, promise);
                 if (breach.isPresent()) {
                     round.report(Finding.LOST, "%s (of %s)".formatted(breach.get(), app));
                     return;
@@ -305,7 +305,7 @@ public final class HeavyRun {
         }
     }
 
-    private static Optional<String> findLastingBreach(Round round, Api api, Promise promise)
+    private static Optional<String> findPersistentBreach(Round round, Api api, Promise promise)
             throws InterruptedException {
         long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         while (true) {

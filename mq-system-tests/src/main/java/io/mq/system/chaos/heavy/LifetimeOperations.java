@@ -39,14 +39,14 @@ final class LifetimeOperations {
 
     private LifetimeOperations() {}
 
-    static void scheduledMessages(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(64));
-        int bytes = dice.oneIn(3) ? dice.upTo(MEGABYTE) : dice.upTo(100);
-        int count = dice.upTo(Math.min(2000, MEGABYTE / bytes));
-        int batches = dice.upTo(BATCHES_MAX);
+    static void scheduledMessages(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(64));
+        int bytes = choices.oneIn(3) ? choices.upTo(MEGABYTE) : choices.upTo(100);
+        int count = choices.upTo(Math.min(2000, MEGABYTE / bytes));
+        int batches = choices.upTo(BATCHES_MAX);
         app.begins("%d scheduled batches of %d records of %d bytes in %d partitions"
                 .formatted(batches, count, bytes, topic.partitions()));
-        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(dice.bytes(bytes)));
+        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(choices.bytes(bytes)));
         AtomicLong dueSoon = new AtomicLong();
         AtomicLong all = new AtomicLong();
         app.expect(api -> {
@@ -56,7 +56,7 @@ final class LifetimeOperations {
                     "%s: %s messages were scheduled and %s of them are due, but it has %d and %d scheduled"
                             .formatted(topic.name(), all, dueSoon, found.getMessages(), found.getScheduled()));
         });
-        app.inParallel(THREADS, batches, dice, (i, own) -> {
+        app.inParallel(THREADS, batches, choices, (i, own) -> {
             boolean isDueSoon = own.oneIn(2);
             long delayMillis =
                     isDueSoon ? own.upTo(DUE_SOON_MILLIS_MAX) : 1000L * own.upTo((int) DELAY_MAX.toSeconds());
@@ -79,17 +79,17 @@ final class LifetimeOperations {
     }
 
     /** Publishes batches in which all messages but the last expire before the restart completes. */
-    static void expiringMessages(Application app, Dice dice) {
+    static void expiringMessages(Application app, RandomChoices choices) {
         // The ledger cannot check this topic: a fetch cuts expired messages out of their batches.
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
-        int count = 1 + dice.upTo(10_000);
-        int batches = dice.upTo(BATCHES_MAX);
-        Compression compression = dice.oneOf(List.of(Compression.values()));
+        int count = 1 + choices.upTo(10_000);
+        int batches = choices.upTo(BATCHES_MAX);
+        Compression compression = choices.oneOf(List.of(Compression.values()));
         app.begins("%d batches of %d records with a ttl, compression %s".formatted(batches, count, compression));
-        Record lasting = Topic.message(dice.bytes(10));
+        Record lasting = Topic.message(choices.bytes(10));
         Record expiring = lasting.toBuilder()
-                .putHeaders("mq.ttl", Integer.toString(dice.upTo(TTL_MILLIS_MAX)))
+                .putHeaders("mq.ttl", Integer.toString(choices.upTo(TTL_MILLIS_MAX)))
                 .build();
         RecordBatch batch = Topic.batch(compression, count, i -> i == count - 1 ? lasting : expiring);
         app.expect(api -> findBreachOfExpiry(api, topic, count));
@@ -97,7 +97,7 @@ final class LifetimeOperations {
             topic.publish(0, batch);
         }
         app.round().pause(Duration.ofMillis(TTL_MILLIS_MAX));
-        Reader.readTogether(topic, dice);
+        Reader.readTogether(topic, choices);
     }
 
     private static Optional<String> findBreachOfExpiry(Api api, Topic topic, int batchSize) {
@@ -117,25 +117,25 @@ final class LifetimeOperations {
                         .formatted(topic.name(), delivered, batches));
     }
 
-    static void shortRetention(Application app, Dice dice) {
-        TopicConfig.Builder config = dice.oneIn(2)
+    static void shortRetention(Application app, RandomChoices choices) {
+        TopicConfig.Builder config = choices.oneIn(2)
                 ? TopicConfig.newBuilder().setRetention(millis(1000))
-                : TopicConfig.newBuilder().setRetentionBytes(dice.upTo(MEGABYTE));
-        Topic topic = app.createTopic("", dice.upTo(THREADS), config.build());
-        parkOneMessage(topic, dice);
-        publishMegabytes(topic, dice, dice.upTo(BATCHES_MAX));
+                : TopicConfig.newBuilder().setRetentionBytes(choices.upTo(MEGABYTE));
+        Topic topic = app.createTopic("", choices.upTo(THREADS), config.build());
+        parkOneMessage(topic, choices);
+        publishMegabytes(topic, choices, choices.upTo(BATCHES_MAX));
     }
 
     /** Fills the disk while producers publish, and then frees space by shortening the retention. */
-    static void fullDisk(Application app, Dice dice) {
+    static void fullDisk(Application app, RandomChoices choices) {
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
-        parkOneMessage(topic, dice);
-        publishMegabytes(topic, dice, 16);
-        int spareMegabytes = dice.between(-32, 32);
+        parkOneMessage(topic, choices);
+        publishMegabytes(topic, choices, 16);
+        int spareMegabytes = choices.between(-32, 32);
         app.begins("the disk is filled to %d MiB above its reserve".formatted(spareMegabytes));
         app.round().fillDisks(DISK_RESERVE_BYTES + (long) spareMegabytes * MEGABYTE);
-        app.inParallel(2, 2, dice, (i, own) -> {
+        app.inParallel(2, 2, choices, (i, own) -> {
             if (i == 0) {
                 publishMegabytes(topic, own, 64);
             } else {
@@ -147,10 +147,10 @@ final class LifetimeOperations {
     }
 
     /** Parks a message, which retention must copy before it can delete the segment. */
-    private static void parkOneMessage(Topic topic, Dice dice) {
+    private static void parkOneMessage(Topic topic, RandomChoices choices) {
         Application app = topic.owner();
         String group = QueueOperations.createQueueGroup(app, "");
-        ByteString payload = dice.bytes(dice.upTo(Topic.MESSAGE_BYTES_MAX));
+        ByteString payload = choices.bytes(choices.upTo(Topic.MESSAGE_BYTES_MAX));
         app.begins("parks a message of %d bytes".formatted(payload.size()));
         topic.publish(0, Topic.message(payload));
         for (Message message : QueueOperations.receive(topic, group, 1)) {
@@ -173,25 +173,25 @@ final class LifetimeOperations {
         }
     }
 
-    private static void publishMegabytes(Topic topic, Dice dice, int megabytes) {
-        int count = dice.upTo(10_000);
+    private static void publishMegabytes(Topic topic, RandomChoices choices, int megabytes) {
+        int count = choices.upTo(10_000);
         topic.owner().begins("%d batches of 1 MiB with %d records".formatted(megabytes, count));
-        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(dice.bytes(MEGABYTE / count)));
-        topic.owner().inParallel(THREADS, megabytes, dice, (i, own) -> topic.publish(i % topic.partitions(), batch));
+        RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(choices.bytes(MEGABYTE / count)));
+        topic.owner().inParallel(THREADS, megabytes, choices, (i, own) -> topic.publish(i % topic.partitions(), batch));
     }
 
     /** Deletes a topic while producers and readers use it. */
-    static void deletionUnderLoad(Application app, Dice dice) {
+    static void deletionUnderLoad(Application app, RandomChoices choices) {
         Topic topic = app.createTopic(
                 "",
-                dice.upTo(64),
+                choices.upTo(64),
                 TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
-        Record message = Topic.message(dice.bytes(dice.upTo(MEGABYTE)));
+        Record message = Topic.message(choices.bytes(choices.upTo(MEGABYTE)));
         String group = app.group("");
-        int clients = 1 + dice.upTo(16);
+        int clients = 1 + choices.upTo(16);
         app.begins("%d clients with messages of %d bytes in %d partitions"
                 .formatted(clients, message.getPayload().size(), topic.partitions()));
-        app.inParallel(clients + 1, clients + 1, dice, (i, own) -> {
+        app.inParallel(clients + 1, clients + 1, choices, (i, own) -> {
             if (i == clients) {
                 app.round().pause(Duration.ofMillis(own.upTo(2000)));
                 app.send(api -> api.grpc()

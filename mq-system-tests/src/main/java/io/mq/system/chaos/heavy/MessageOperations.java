@@ -29,30 +29,30 @@ final class MessageOperations {
 
     private MessageOperations() {}
 
-    static void largeMessages(Application app, Dice dice) {
-        Record message = Topic.message(dice.bytes(dice.upTo(MESSAGE_BYTES_MAX)));
+    static void largeMessages(Application app, RandomChoices choices) {
+        Record message = Topic.message(choices.bytes(choices.upTo(MESSAGE_BYTES_MAX)));
         app.begins("payloads of %d bytes".formatted(message.getPayload().size()));
-        publishAndRead(app, dice, message);
+        publishAndRead(app, choices, message);
     }
 
-    static void headersAndKeys(Application app, Dice dice) {
-        int headers = dice.upTo(HEADERS_MAX);
-        int valueChars = Math.max(0, dice.upTo(HEADER_BYTES_MAX) / headers - "h999".length());
-        Record.Builder message = Record.newBuilder().setKey(dice.bytes(dice.upTo(KEY_BYTES_MAX)));
+    static void headersAndKeys(Application app, RandomChoices choices) {
+        int headers = choices.upTo(HEADERS_MAX);
+        int valueChars = Math.max(0, choices.upTo(HEADER_BYTES_MAX) / headers - "h999".length());
+        Record.Builder message = Record.newBuilder().setKey(choices.bytes(choices.upTo(KEY_BYTES_MAX)));
         for (int i = 0; i < headers; i++) {
-            message.putHeaders("h" + i, dice.letters(valueChars));
+            message.putHeaders("h" + i, choices.letters(valueChars));
         }
         app.begins("%d headers of %d characters, keys of %d bytes"
                 .formatted(headers, valueChars, message.getKey().size()));
-        publishAndRead(app, dice, message.build());
+        publishAndRead(app, choices, message.build());
     }
 
-    private static void publishAndRead(Application app, Dice dice, Record template) {
-        int count = dice.upTo(Math.min(MESSAGES_MAX, VOLUME_BYTES_MAX / template.getSerializedSize()));
-        int publishers = dice.upTo(PUBLISHERS_MAX);
-        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX));
+    private static void publishAndRead(Application app, RandomChoices choices, Record template) {
+        int count = choices.upTo(Math.min(MESSAGES_MAX, VOLUME_BYTES_MAX / template.getSerializedSize()));
+        int publishers = choices.upTo(PUBLISHERS_MAX);
+        Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX));
         app.begins("%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
-        app.inParallel(publishers, count, dice, (i, own) -> {
+        app.inParallel(publishers, count, choices, (i, own) -> {
             Record message = withOwnKey(template, own);
             if (own.oneIn(2)) {
                 topic.publish(i % topic.partitions(), message);
@@ -60,38 +60,38 @@ final class MessageOperations {
                 topic.publishOverRest(i % topic.partitions(), message, own.oneIn(2));
             }
         });
-        Reader.readTogether(topic, dice);
+        Reader.readTogether(topic, choices);
     }
 
-    private static Record withOwnKey(Record template, Dice dice) {
+    private static Record withOwnKey(Record template, RandomChoices choices) {
         return template.hasKey()
                 ? template.toBuilder()
-                        .setKey(dice.bytes(template.getKey().size()))
+                        .setKey(choices.bytes(template.getKey().size()))
                         .build()
                 : template;
     }
 
-    static void tinyRecords(Application app, Dice dice) {
-        Record record = Topic.message(dice.bytes(dice.between(0, 16)));
-        int count = dice.upTo(MESSAGE_BYTES_MAX
+    static void tinyRecords(Application app, RandomChoices choices) {
+        Record record = Topic.message(choices.bytes(choices.between(0, 16)));
+        int count = choices.upTo(MESSAGE_BYTES_MAX
                 / (TINY_RECORD_OVERHEAD_BYTES + record.getPayload().size()));
-        publishBatchesAndRead(app, dice, dice.oneOf(List.of(Compression.values())), count, record);
+        publishBatchesAndRead(app, choices, choices.oneOf(List.of(Compression.values())), count, record);
     }
 
     /** Publishes batches of a few kilobytes that decompress to as much as the maximum batch size. */
-    static void compressedBatches(Application app, Dice dice) {
-        Record record = Topic.message(ByteString.copyFrom(new byte[dice.upTo(MESSAGE_BYTES_MAX)]));
+    static void compressedBatches(Application app, RandomChoices choices) {
+        Record record = Topic.message(ByteString.copyFrom(new byte[choices.upTo(MESSAGE_BYTES_MAX)]));
         int count = Math.max(1, MESSAGE_BYTES_MAX / (record.getSerializedSize() + Long.BYTES));
-        publishBatchesAndRead(app, dice, dice.oneOf(List.of(Compression.LZ4, Compression.ZSTD)), count, record);
+        publishBatchesAndRead(app, choices, choices.oneOf(List.of(Compression.LZ4, Compression.ZSTD)), count, record);
     }
 
     private static void publishBatchesAndRead(
-            Application app, Dice dice, Compression compression, int count, Record record) {
+            Application app, RandomChoices choices, Compression compression, int count, Record record) {
         RecordBatch batch = Topic.batch(compression, count, i -> record);
         TopicConfig config =
-                TopicConfig.newBuilder().setValidateCompressed(dice.oneIn(2)).build();
-        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX), config);
-        int batches = topic.partitions() * dice.between(1, 2);
+                TopicConfig.newBuilder().setValidateCompressed(choices.oneIn(2)).build();
+        Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX), config);
+        int batches = topic.partitions() * choices.between(1, 2);
         app.begins("%d batches of %d records of %d bytes to %d partitions, compression %s, validated %s"
                 .formatted(
                         batches,
@@ -100,7 +100,7 @@ final class MessageOperations {
                         topic.partitions(),
                         compression,
                         config.getValidateCompressed()));
-        app.inParallel(topic.partitions(), batches, dice, (i, own) -> topic.publish(i % topic.partitions(), batch));
-        Reader.readTogether(topic, dice);
+        app.inParallel(topic.partitions(), batches, choices, (i, own) -> topic.publish(i % topic.partitions(), batch));
+        Reader.readTogether(topic, choices);
     }
 }

@@ -25,14 +25,14 @@ enum Operation {
     DEAD_CLIENTS(SlowClientOperations::deadClients);
 
     @SuppressWarnings("ImmutableEnumChecker") // The method references are stateless.
-    private final BiConsumer<Application, Dice> body;
+    private final BiConsumer<Application, RandomChoices> body;
 
-    Operation(BiConsumer<Application, Dice> body) {
+    Operation(BiConsumer<Application, RandomChoices> body) {
         this.body = body;
     }
 
-    void run(Application app, Dice dice) {
-        body.accept(app, dice);
+    void run(Application app, RandomChoices choices) {
+        body.accept(app, choices);
     }
 
     /** Returns the name that the command line uses. */

@@ -39,23 +39,23 @@ final class QueueOperations {
     /**
      * Simulates a downstream outage: every group fails every message with a long reason, and an operator then redrives.
      */
-    static void failingWorkers(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(PARTITIONS_MAX));
-        int perPartition = dice.upTo(Reader.MESSAGES_MAX);
-        int groups = dice.upTo(GROUPS_MAX);
-        int reasonChars = dice.upTo(REASON_CHARS_MAX);
-        List<Action> actions = dice.oneIn(3)
+    static void failingWorkers(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX));
+        int perPartition = choices.upTo(Reader.MESSAGES_MAX);
+        int groups = choices.upTo(GROUPS_MAX);
+        int reasonChars = choices.upTo(REASON_CHARS_MAX);
+        List<Action> actions = choices.oneIn(3)
                 ? List.of(Action.ACK, Action.RELEASE, Action.NACK, Action.REJECT, Action.PARK)
-                : List.of(dice.oneOf(FAILURES));
+                : List.of(choices.oneOf(FAILURES));
         app.begins("%d groups settle %d messages in each of %d partitions by %s, with reasons of %d characters"
                 .formatted(groups, perPartition, topic.partitions(), actions, reasonChars));
         app.inParallel(
                 WORKERS_MAX,
                 topic.partitions(),
-                dice,
+                choices,
                 (partition, own) -> topic.publish(
                         partition, Topic.batch(Compression.NONE, perPartition, i -> Topic.message(own.bytes(20)))));
-        app.inParallel(groups, groups, dice, (i, own) -> {
+        app.inParallel(groups, groups, choices, (i, own) -> {
             Worker worker = new Worker(topic, createQueueGroup(app, "-" + i));
             worker.work(own, actions, reasonChars);
             worker.inspectAndRedrive(own);
@@ -64,16 +64,16 @@ final class QueueOperations {
     }
 
     /** Varies the number of keys, from one key that blocks all other messages to one key per message. */
-    static void manyKeys(Application app, Dice dice) {
-        Topic topic = app.createTopic("", dice.upTo(WORKERS_MAX));
-        int batches = dice.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
-        int keys = dice.upTo(KEYED_MESSAGES_MAX);
+    static void manyKeys(Application app, RandomChoices choices) {
+        Topic topic = app.createTopic("", choices.upTo(WORKERS_MAX));
+        int batches = choices.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
+        int keys = choices.upTo(KEYED_MESSAGES_MAX);
         app.begins("%d messages with %d keys in %d partitions"
                 .formatted(batches * Reader.MESSAGES_MAX, keys, topic.partitions()));
         app.inParallel(
                 WORKERS_MAX,
                 batches,
-                dice,
+                choices,
                 (batch, own) -> topic.publish(
                         batch % topic.partitions(),
                         Topic.batch(
@@ -83,9 +83,9 @@ final class QueueOperations {
                                         .setKey(ByteString.copyFromUtf8("key-" + own.between(1, keys)))
                                         .build())));
         Worker worker = new Worker(topic, createQueueGroup(app, ""));
-        int workers = dice.upTo(WORKERS_MAX);
+        int workers = choices.upTo(WORKERS_MAX);
         app.inParallel(
-                workers, workers, dice, (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
+                workers, workers, choices, (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
     }
 
     /** Creates a group with a long backoff and no circuit breaker, so that failed messages pile up. */
@@ -145,14 +145,14 @@ final class QueueOperations {
             this.account = new QueueAccount(group, topic.ledger()::messages);
         }
 
-        void work(Dice dice, List<Action> actions, int reasonChars) {
+        void work(RandomChoices choices, List<Action> actions, int reasonChars) {
             for (int i = 0; i < RECEIVES_MAX; i++) {
                 List<Settlement> settlements = new ArrayList<>();
                 for (Message message : receive(topic, group, Reader.MESSAGES_MAX)) {
                     settlements.add(Settlement.newBuilder()
                             .setToken(message.getToken())
-                            .setAction(dice.oneOf(actions))
-                            .setReason(dice.text(reasonChars))
+                            .setAction(choices.oneOf(actions))
+                            .setReason(choices.text(reasonChars))
                             .build());
                 }
                 if (settlements.isEmpty()) {
@@ -161,7 +161,7 @@ final class QueueOperations {
                 expectAccount();
                 account.sendingAcks(settlements.stream().filter(Worker::isAck).count());
                 List<Boolean> confirmed =
-                        dice.oneIn(4) ? settleOverRest(settlements) : settle(topic, group, settlements);
+                        choices.oneIn(4) ? settleOverRest(settlements) : settle(topic, group, settlements);
                 for (int at = 0; at < settlements.size(); at++) {
                     account.confirmedAcks(confirmed.get(at) && isAck(settlements.get(at)) ? 1 : 0);
                 }
@@ -195,8 +195,8 @@ final class QueueOperations {
                     .toList();
         }
 
-        void inspectAndRedrive(Dice dice) {
-            String view = dice.oneOf(List.of(
+        void inspectAndRedrive(RandomChoices choices) {
+            String view = choices.oneOf(List.of(
                     "reasons",
                     "export",
                     "messages?search=nowhere-to-be-found",
@@ -207,7 +207,7 @@ final class QueueOperations {
                     .setTopic(topic.name())
                     .setConsumerGroup(group)
                     .setAction(RedriveRequest.Action.START)
-                    .setPerSecond(dice.upTo(100_000))
+                    .setPerSecond(choices.upTo(100_000))
                     .build();
             app.send(api -> api.grpc().redrive(redrive));
         }

@@ -39,21 +39,21 @@ enum Reader {
     private static final int WAIT_MILLIS = 1000;
 
     /** Reads a topic with many concurrent readers, of one kind or of all kinds. */
-    static void readTogether(Topic topic, Dice dice) {
+    static void readTogether(Topic topic, RandomChoices choices) {
         Application app = topic.owner();
-        int readers = dice.upTo(READERS_MAX);
-        List<Reader> kinds = drawKinds(dice);
+        int readers = choices.upTo(READERS_MAX);
+        List<Reader> kinds = drawKinds(choices);
         String group = app.group("-readers");
         app.begins("%d readers %s".formatted(readers, kinds));
-        app.inParallel(readers, readers * CALLS_PER_READER, dice, (i, own) -> {
+        app.inParallel(readers, readers * CALLS_PER_READER, choices, (i, own) -> {
             Reader kind = own.oneOf(kinds);
             app.send(api -> kind.read(api, topic, i % topic.partitions(), group, Duration.ofMillis(WAIT_MILLIS)));
         });
     }
 
-    static List<Reader> drawKinds(Dice dice) {
+    static List<Reader> drawKinds(RandomChoices choices) {
         List<Reader> all = List.of(values());
-        return dice.oneIn(2) ? all : List.of(dice.oneOf(all));
+        return choices.oneIn(2) ? all : List.of(choices.oneOf(all));
     }
 
     /** Makes one read call. A stream stays open for at most {@code streamTime}. */

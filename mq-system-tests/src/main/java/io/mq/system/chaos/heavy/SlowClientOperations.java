@@ -24,27 +24,27 @@ final class SlowClientOperations {
 
     private SlowClientOperations() {}
 
-    static void slowClients(Application app, Dice dice) {
-        int bytesPerSecond = (16 << 10) * dice.upTo(64);
+    static void slowClients(Application app, RandomChoices choices) {
+        int bytesPerSecond = (16 << 10) * choices.upTo(64);
         app.begins("links of %d bytes per second".formatted(bytesPerSecond));
-        run(app, dice, bytesPerSecond, Long.MAX_VALUE);
+        run(app, choices, bytesPerSecond, Long.MAX_VALUE);
     }
 
     /** Runs clients that stop in the middle of a request or response, as if their machine had lost power. */
-    static void deadClients(Application app, Dice dice) {
-        int bytesMax = 1024 + dice.upTo(1 << 20);
+    static void deadClients(Application app, RandomChoices choices) {
+        int bytesMax = 1024 + choices.upTo(1 << 20);
         app.begins("links that go silent after %d bytes".formatted(bytesMax));
-        run(app, dice, FAST_BYTES_PER_SECOND, bytesMax);
+        run(app, choices, FAST_BYTES_PER_SECOND, bytesMax);
     }
 
     /** Many subscribers stop reading, and then all resume at the same moment with a backlog. */
-    static void catchUp(Application app, Dice dice) {
+    static void catchUp(Application app, RandomChoices choices) {
         Round round = app.round();
         Topic topic = app.createTopic("-backlog", 1);
-        int streams = dice.upTo(PAUSED_STREAMS_MAX);
-        int backlog = dice.upTo(Reader.MESSAGES_MAX);
+        int streams = choices.upTo(PAUSED_STREAMS_MAX);
+        int backlog = choices.upTo(Reader.MESSAGES_MAX);
         app.begins("%d subscribers that resume %d messages behind".formatted(streams, backlog));
-        topic.publish(0, Topic.batch(Compression.NONE, backlog, i -> Topic.message(dice.bytes(500))));
+        topic.publish(0, Topic.batch(Compression.NONE, backlog, i -> Topic.message(choices.bytes(500))));
         List<Api> connections = Stream.generate(() -> round.own(new Api(app.node())))
                 .limit(streams / STREAMS_PER_CONNECTION + 1)
                 .toList();
@@ -54,7 +54,7 @@ final class SlowClientOperations {
         app.inParallel(
                 streams,
                 streams,
-                dice,
+                choices,
                 (i, own) -> round.send(() -> connections.get(i / STREAMS_PER_CONNECTION).stream(
                         MessageQueueServiceGrpc.getSubscribeMethod(), List.of(subscribe), STREAM_TIME, message -> {
                             round.pause(Duration.ofNanos(resumeNanos - System.nanoTime()));
@@ -62,15 +62,15 @@ final class SlowClientOperations {
                         })));
     }
 
-    private static void run(Application app, Dice dice, int bytesPerSecond, long bytesMax) {
+    private static void run(Application app, RandomChoices choices, int bytesPerSecond, long bytesMax) {
         Round round = app.round();
         Topic topic = app.createTopic("", 1);
         String group = app.group("");
-        Record message = Topic.message(dice.bytes((1 << 20) * dice.upTo(Topic.MESSAGE_BYTES_MAX >> 20)));
+        Record message = Topic.message(choices.bytes((1 << 20) * choices.upTo(Topic.MESSAGE_BYTES_MAX >> 20)));
         byte[] payload = message.getPayload().toByteArray();
-        int clients = dice.upTo(CLIENTS_MAX);
-        int publishers = dice.oneIn(2) ? 0 : dice.upTo(clients);
-        List<Reader> readers = Reader.drawKinds(dice);
+        int clients = choices.upTo(CLIENTS_MAX);
+        int publishers = choices.oneIn(2) ? 0 : choices.upTo(clients);
+        List<Reader> readers = Reader.drawKinds(choices);
         app.begins("%d publishers and %d readers %s of messages of %d bytes"
                 .formatted(publishers, clients - publishers, readers, payload.length));
         for (int i = 0; i < MESSAGES; i++) {
@@ -78,7 +78,7 @@ final class SlowClientOperations {
         }
         SlowLink grpc = SlowLink.open(round, app.node().grpcAddress(), bytesPerSecond, bytesMax);
         SlowLink http = SlowLink.open(round, URI.create(app.node().httpUrl()).getAuthority(), bytesPerSecond, bytesMax);
-        app.inParallel(clients, clients, dice, (i, own) -> {
+        app.inParallel(clients, clients, choices, (i, own) -> {
             Api api = round.own(new Api(grpc.address(), "http://" + http.address()));
             if (i >= publishers) {
                 Reader reader = own.oneOf(readers);

@@ -1,0 +1,129 @@
+package io.mq.batch;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.security.GeneralSecurityException;
+
+/**
+ * Encrypts and decrypts batches for encryption at rest. The records and the producer's checksum are encrypted. The
+ * header stays readable, and its {@code records_crc} is replaced by a checksum of the ciphertext. Code that stores,
+ * copies or verifies batches therefore needs no key, and treats an encrypted batch like any other.
+ *
+ * <table>
+ * <caption>The records region of an encrypted batch</caption>
+ * <tr><th>position</th><th>bytes</th><th>content</th></tr>
+ * <tr><td>0</td><td>8</td><td>the key id, little-endian</td></tr>
+ * <tr><td>8</td><td>the rest</td><td>the producer's records_crc (4 bytes) and the original records region, encrypted by
+ * {@link BatchCipher}</td></tr>
+ * </table>
+ *
+ * <p>These values are authenticated with the records, so they cannot be changed undetected: the topic id (4 bytes), the
+ * partition (4), the key id (8), magic (4), and the header bytes from count to base_sequence. The offset and the append
+ * time are not authenticated, because they are set after encryption.
+ */
+public final class EncryptedBatch {
+
+    private static final int KEY_ID_BYTES = 8;
+    private static final int CRC_BYTES = 4;
+
+    /** The number of bytes that encryption adds to a batch. */
+    public static final int OVERHEAD_BYTES = KEY_ID_BYTES + CRC_BYTES + BatchCipher.OVERHEAD_BYTES;
+
+    private static final int BOX_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
+
+    /**
+     * The position where the plaintext starts. The producer's checksum temporarily overwrites the length field here, so
+     * that the checksum and the records are contiguous.
+     */
+    private static final int CONTENT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
+
+    private static final int SAID_AT = RecordBatch.COUNT_AT;
+    private static final int SAID_BYTES = RecordBatch.BASE_SEQUENCE_AT + Integer.BYTES - SAID_AT;
+    private static final int CONTEXT_BYTES = 4 + 4 + KEY_ID_BYTES + 4 + SAID_BYTES;
+
+    private EncryptedBatch() {}
+
+    /**
+     * Returns an encrypted copy of a producer's batch. The batch must be on the heap and must not have an offset yet.
+     * It is modified during the call, and is unchanged afterwards.
+     */
+    public static RecordBatch encrypt(RecordBatch batch, int topicId, int partition, long keyId, BatchCipher cipher) {
+        ByteBuffer plain = batch.bytes();
+        int size = batch.sizeInBytes();
+        ByteBuffer encrypted = ByteBuffer.allocate(size + OVERHEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        encrypted.put(0, plain, 0, RecordBatch.HEADER_BYTES)
+                .putInt(RecordBatch.ATTRIBUTES_AT, plain.getInt(RecordBatch.ATTRIBUTES_AT) | RecordBatch.ENCRYPTED)
+                .putLong(RecordBatch.HEADER_BYTES, keyId);
+        RecordBatch.putLengths(encrypted);
+
+        int covered = plain.getInt(CONTENT_AT);
+        plain.putInt(CONTENT_AT, plain.getInt(RecordBatch.RECORDS_CRC_AT));
+        cipher.encrypt(
+                context(encrypted, topicId, partition),
+                plain.array(),
+                plain.arrayOffset() + CONTENT_AT,
+                size - CONTENT_AT,
+                encrypted.array(),
+                BOX_AT);
+        plain.putInt(CONTENT_AT, covered);
+
+        RecordBatch result = RecordBatch.wrap(encrypted);
+        result.putRecordsCrc();
+        return result;
+    }
+
+    private static byte[] context(ByteBuffer encrypted, int topicId, int partition) {
+        ByteBuffer context = ByteBuffer.allocate(CONTEXT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        context.putInt(topicId)
+                .putInt(partition)
+                .putLong(encrypted.getLong(RecordBatch.HEADER_BYTES))
+                .putInt(encrypted.getInt(RecordBatch.MAGIC_AT))
+                .put(context.position(), encrypted, SAID_AT, SAID_BYTES);
+        return context.array();
+    }
+
+    /** Returns the id of the key with which the batch was encrypted. */
+    public static long keyId(RecordBatch batch) {
+        return batch.bytes().getLong(RecordBatch.HEADER_BYTES);
+    }
+
+    /** Returns the size of the batch after decryption, or its current size if it is not encrypted. */
+    public static int decryptedSize(RecordBatch batch) {
+        return batch.isEncrypted() ? batch.sizeInBytes() - OVERHEAD_BYTES : batch.sizeInBytes();
+    }
+
+    /**
+     * Decrypts a batch into {@code target}. The result is the producer's original batch, with the offset, time and
+     * epoch that were set after encryption.
+     *
+     * @param batch an encrypted batch on the heap, which is not modified
+     * @param target a heap buffer with at least {@link #decryptedSize} bytes remaining. Its position advances past the
+     *     decrypted batch.
+     * @throws GeneralSecurityException if the batch was encrypted with another key or for another partition, or was
+     *     modified
+     */
+    public static RecordBatch decrypt(RecordBatch batch, int topicId, int partition, BatchCipher cipher, ByteBuffer target)
+            throws GeneralSecurityException {
+        ByteBuffer encrypted = batch.bytes();
+        int size = decryptedSize(batch);
+        if (size < RecordBatch.HEADER_BYTES) {
+            throw new GeneralSecurityException("%d bytes are not a valid encrypted batch".formatted(encrypted.limit()));
+        }
+        ByteBuffer plain = target.slice(target.position(), size).order(ByteOrder.LITTLE_ENDIAN);
+        plain.put(0, encrypted, 0, RecordBatch.HEADER_BYTES);
+        cipher.decrypt(
+                context(encrypted, topicId, partition),
+                encrypted.array(),
+                encrypted.arrayOffset() + BOX_AT,
+                encrypted.limit() - BOX_AT,
+                plain.array(),
+                plain.arrayOffset() + CONTENT_AT);
+        plain.putInt(RecordBatch.RECORDS_CRC_AT, plain.getInt(CONTENT_AT))
+                .putInt(RecordBatch.ATTRIBUTES_AT, encrypted.getInt(RecordBatch.ATTRIBUTES_AT) & ~RecordBatch.ENCRYPTED);
+        RecordBatch.putLengths(plain);
+        target.position(target.position() + size);
+        RecordBatch result = RecordBatch.wrap(plain);
+        result.putHeaderCrc();
+        return result;
+    }
+}

@@ -1,0 +1,36 @@
+package io.mq.bench.neighbours;
+
+import io.grpc.stub.StreamObserver;
+import io.mq.bench.server.Endpoint;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+
+/** Commits offsets that it never received, using a generation that never existed. */
+final class InvalidCommits extends PacedNeighbour {
+
+    private static final String TOPIC = "bench-false-commits";
+    private static final int PER_SECOND = 1000;
+
+    private final StreamObserver<ConsumeRequest> stream;
+    private long offset;
+
+    InvalidCommits(Endpoint server) {
+        super(server, TOPIC, PER_SECOND);
+        stream = calls().consume(new IgnoringObserver<ConsumeResponse>());
+        stream.onNext(ConsumeRequest.newBuilder()
+                .setInit(ConsumeInit.newBuilder().addTopics(TOPIC).setConsumerGroup(TOPIC))
+                .build());
+    }
+
+    @Override
+    void act() {
+        stream.onNext(ConsumeRequest.newBuilder()
+                .setCommit(ConsumeCommit.newBuilder()
+                        .setTopic(TOPIC)
+                        .setGeneration(Long.MAX_VALUE)
+                        .setOffset(++offset))
+                .build());
+    }
+}

@@ -1,0 +1,78 @@
+package io.mq.bench.peers.broker;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Tracks the processes and large data directories that a benchmark must clean up. They are closed in reverse order of
+ * creation, after each broker's run or by a shutdown hook if the benchmark is interrupted.
+ */
+public final class CleanupStack implements Closeable {
+
+    private final Deque<Closeable> open = new ArrayDeque<>();
+    private boolean isOver;
+
+    /** Creates a resource that must be closed. */
+    @FunctionalInterface
+    public interface Maker<T extends Closeable> {
+        T make() throws IOException;
+    }
+
+    /** Creates an instance that closes its resources when the JVM exits, including after Ctrl-C. */
+    public static CleanupStack untilExit() {
+        CleanupStack cleanup = new CleanupStack();
+        Runtime.getRuntime().addShutdownHook(new Thread(cleanup::closeQuietly, "leftovers"));
+        return cleanup;
+    }
+
+    /**
+     * Creates a resource and tracks it until {@link #release}. Both steps happen under the lock, so that the shutdown
+     * hook cannot miss a process that is just starting.
+     *
+     * @throws IOException if this object has already been closed
+     */
+    public synchronized <T extends Closeable> T own(Maker<T> maker) throws IOException {
+        if (isOver) {
+            throw new IOException("the run was interrupted");
+        }
+        T made = maker.make();
+        open.push(made);
+        return made;
+    }
+
+    /** Closes all tracked resources. New resources can be added afterwards. */
+    public synchronized void release() throws IOException {
+        IOException failure = null;
+        while (!open.isEmpty()) {
+            try {
+                open.pop().close();
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    public synchronized boolean isOver() {
+        return isOver;
+    }
+
+    /** Closes all tracked resources and rejects new ones. */
+    @Override
+    public synchronized void close() throws IOException {
+        isOver = true;
+        release();
+    }
+
+    private void closeQuietly() {
+        try {
+            close();
+        } catch (IOException e) {
+            System.err.println("mq bench: cleanup failed: " + e.getMessage());
+        }
+    }
+}

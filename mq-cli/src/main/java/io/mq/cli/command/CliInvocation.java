@@ -1,0 +1,148 @@
+package io.mq.cli.command;
+
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.node.TargetOptions;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Report;
+import io.mq.cli.shell.Shell;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * One invocation of {@code mq}. Holds the global options and gives commands the REST client, output formatting and
+ * confirmation prompts.
+ */
+public final class CliInvocation {
+
+    /** The request timeout. It exceeds the longest time that a server-side operation waits for other nodes. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final Shell shell;
+
+    @Mixin
+    private final TargetOptions target;
+
+    @Option(
+            names = {"--json", "-j", "-J"},
+            scope = ScopeType.INHERIT,
+            description = "Print JSON instead of a table.")
+    private boolean isJson;
+
+    @Option(
+            names = {"--yes", "-y", "--force"},
+            scope = ScopeType.INHERIT,
+            description = "Do not prompt for confirmation.")
+    private boolean skipsConfirmation;
+
+    private RestClient rest;
+
+    public CliInvocation(Shell shell) {
+        this.shell = shell;
+        this.target = new TargetOptions(shell);
+    }
+
+    Shell shell() {
+        return shell;
+    }
+
+    public TargetOptions target() {
+        return target;
+    }
+
+    boolean isJson() {
+        return isJson;
+    }
+
+    boolean skipsConfirmation() {
+        return skipsConfirmation;
+    }
+
+    RestClient rest() {
+        if (rest == null) {
+            rest = new RestClient(target.resolve(), TIMEOUT, shell.stop());
+        }
+        return rest;
+    }
+
+    /** Prints the data as JSON if {@code --json} is set, and as a human-readable report otherwise. */
+    void show(Json data, Consumer<Report> textReport) {
+        if (isJson) {
+            shell.out().json(data);
+        } else {
+            textReport.accept(new Report(shell));
+        }
+    }
+
+    /** @param emptyMessage the message to show if there are no rows, usually with a suggested next command */
+    void list(String name, List<Json> rows, String emptyMessage, String... columns) {
+        show(Json.of(name, rows), report -> report.table(rows, columns));
+        if (rows.isEmpty() && !isJson) {
+            shell.note(emptyMessage);
+        }
+    }
+
+    /**
+     * Reports a completed change, as JSON or as a message. The message goes to standard error because it is not data.
+     */
+    void done(Json result, String words) {
+        show(result, report -> shell.note(words));
+    }
+
+    /** Sends a request and prints the response as the node formatted it, either as a text table or as JSON. */
+    void relay(String method, Route route, Json body) {
+        String answer = rest().verbatim(method, route, body, isJson);
+        if (!answer.isEmpty()) {
+            shell.out().text(answer);
+        }
+    }
+
+    /**
+     * Prompts for confirmation of a destructive action. If there is no prompt ({@code --yes} or no terminal), it still
+     * prints the target node when a context or an environment variable selected that node.
+     */
+    void confirm(String action) {
+        Optional<String> redirection = target.redirection();
+        String what = action + " at " + rest().target().server()
+                + redirection.map(by -> " (" + by + ")").orElse("");
+        if (shell.isInteractive() && !skipsConfirmation) {
+            if (!shell.agrees(what + "?")) {
+                throw ExitException.failed("nothing was changed");
+            }
+        } else if (redirection.isPresent()) {
+            shell.note(what + ".");
+        }
+    }
+
+    /**
+     * Prompts for confirmation only if a context or an environment variable selected the node, because the user may
+     * then not realize which node is affected.
+     */
+    void confirmTarget(String action) {
+        if (target.redirection().isPresent()) {
+            confirm(action);
+        }
+    }
+
+    /** Returns the given topic or, if it is null, the only topic that the group reads. */
+    String topicOf(String group, String given) {
+        if (given != null) {
+            return given;
+        }
+        List<String> topics = rest().get(Route.of("groups", group)).objects("partitions").stream()
+                .map(progress -> progress.text("topic"))
+                .distinct()
+                .toList();
+        if (topics.size() != 1) {
+            throw ExitException.usageError("specify a topic after the group name: '%s' reads %s"
+                    .formatted(group, topics.isEmpty() ? "no topics yet" : String.join(", ", topics)));
+        }
+        return topics.get(0);
+    }
+}

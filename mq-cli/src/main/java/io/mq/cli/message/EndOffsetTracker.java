@@ -1,0 +1,96 @@
+package io.mq.cli.message;
+
+import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
+import io.mq.cli.shell.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Detects when a consumer has reached the end offsets that the partitions had when it started.
+ *
+ * <p>Tracking received offsets is not enough, because expired and filtered messages never arrive and other group
+ * members read some partitions. A timeout is not enough either, because the node may be slow. So when a poll returns
+ * nothing, this class queries the node for remaining messages.
+ */
+final class EndOffsetTracker {
+
+    private final RestClient rest;
+    private final ReadSpec reading;
+
+    /** End offsets by partition, for the partitions that are not finished yet. */
+    private final Map<Integer, Long> ends = new TreeMap<>();
+
+    private final Map<Integer, Long> next = new HashMap<>();
+
+    EndOffsetTracker(RestClient rest, ReadSpec reading, Json topic) {
+        this.rest = rest;
+        this.reading = reading;
+        for (Json partition : topic.objects("partitions")) {
+            int number = (int) partition.number("partition");
+            if (reading.covers(number) && partition.number("endOffset") > partition.number("startOffset")) {
+                ends.put(number, partition.number("endOffset"));
+            }
+        }
+    }
+
+    boolean isReached() {
+        return ends.isEmpty();
+    }
+
+    /** Records a received message and returns whether its offset is below the partition's initial end offset. */
+    boolean admits(int partition, long offset) {
+        long end = ends.getOrDefault(partition, 0L);
+        next.put(partition, offset + 1);
+        if (offset + 1 >= end) {
+            ends.remove(partition);
+        }
+        return offset < end;
+    }
+
+    /**
+     * Queries the node and marks partitions with no remaining messages as finished. Stops at the first partition that
+     * still has messages.
+     */
+    void queryNode() {
+        Json group = reading.group()
+                .flatMap(name -> rest.find(Route.of("groups", name)))
+                .orElse(Json.empty());
+        for (Json progress : group.objects("partitions")) {
+            if (progress.text("topic").equals(reading.topic()) && progress.has("committedOffset")) {
+                next.put((int) progress.number("partition"), progress.number("committedOffset"));
+            }
+        }
+        for (Integer partition : List.copyOf(ends.keySet())) {
+            if (hasMore(partition, group.object("settings").text("filter"))) {
+                return;
+            }
+            ends.remove(partition);
+        }
+    }
+
+    private boolean hasMore(int partition, String filter) {
+        Position from = next.containsKey(partition)
+                ? new Position(false, Optional.of(next.get(partition)), Optional.empty())
+                : reading.from();
+        long end = ends.get(partition);
+        if (from.isLatest() || from.offset().orElse(0L) >= end) {
+            return false;
+        }
+        Route left = Route.of("topics", reading.topic(), "messages")
+                .with("order", "oldest")
+                .with("partition", partition)
+                .with("fromOffset", from.offset().orElse(null))
+                .with("since", from.time().orElse(null))
+                .with("toOffset", end - 1)
+                .with("filter", filter)
+                .with("truncate", 1);
+        List<Json> found = new ArrayList<>();
+        Search.run(rest, left, 1, page -> found.addAll(page.objects("messages")));
+        return !found.isEmpty();
+    }
+}

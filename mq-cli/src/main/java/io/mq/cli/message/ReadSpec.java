@@ -1,0 +1,38 @@
+package io.mq.cli.message;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Specifies which messages to consume and when to stop.
+ *
+ * @param partition the partition to read, or empty for all
+ * @param from the start position for partitions without a committed offset
+ * @param exitsAtEnd whether to stop after the existing messages instead of waiting for new ones
+ * @param timeout how long to wait for a message before stopping
+ */
+public record ReadSpec(
+        String topic,
+        Optional<String> group,
+        Optional<Integer> partition,
+        Position from,
+        long messagesMax,
+        boolean exitsAtEnd,
+        Optional<Duration> timeout) {
+
+    /** Returns a specification that reads all messages currently in the topic. */
+    public static ReadSpec whole(String topic) {
+        return new ReadSpec(
+                topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true, Optional.empty());
+    }
+
+    boolean hasTimedOutSince(long nanos) {
+        return timeout.filter(
+                        span -> Duration.ofNanos(System.nanoTime() - nanos).compareTo(span) > 0)
+                .isPresent();
+    }
+
+    boolean covers(int number) {
+        return partition.isEmpty() || partition.get() == number;
+    }
+}

@@ -1,0 +1,237 @@
+package io.mq.client;
+
+import static io.mq.client.FakeBroker.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Attributes;
+import io.grpc.CallCredentials.MetadataApplier;
+import io.grpc.CallCredentials.RequestInfo;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.mq.proto.MessageQueueServiceGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests password and token authentication against two servers that require it. The second server is the leader. */
+@Timeout(60)
+class ClientAuthenticationTest {
+
+    private static final String BASIC =
+            "Basic " + Base64.getEncoder().encodeToString("zoë:naïve: pass".getBytes(StandardCharsets.UTF_8));
+
+    private final FakeBroker broker = FakeBroker.start(1);
+    private final FakeLeaderService leaders = new FakeLeaderService();
+    private final FakeAuthInterceptor gate = new FakeAuthInterceptor(BASIC);
+    private final FakeServer first =
+            FakeServer.start(gate.before(broker.service()), gate.before(leaders.bindService()));
+    private final FakeServer second = FakeServer.start(gate.before(broker.service()));
+
+    ClientAuthenticationTest() {
+        leaders.leads(second.address());
+    }
+
+    @AfterEach
+    void close() {
+        first.close();
+        second.close();
+        broker.close();
+    }
+
+    private MqClient.Builder client() {
+        return MqClient.forTarget(first.address());
+    }
+
+    private static void publish(Producer producer, String text) {
+        producer.send(Message.of(text)).join();
+    }
+
+    @Test
+    void userSignsInWithEachCallToEachServer() {
+        try (MqClient client = client().user("zoë", "naïve: pass").build();
+                Producer producer = client.producer(TOPIC)) {
+            publish(producer, "a");
+        }
+        assertThat(gate.calls).containsExactly("WatchLeader " + BASIC, "PublishStream " + BASIC);
+        assertThat(second.calls("PublishStream")).isOne();
+    }
+
+    @Test
+    void wrongPasswordIsToldOnce() {
+        try (MqClient client = client().user("zoë", "wrong").build()) {
+            MqException failure = catchThrowableOfType(MqException.class, () -> client.producer(TOPIC));
+            assertThat(failure.code()).isEqualTo(Code.UNAUTHENTICATED);
+            assertThat(failure.reason()).isEqualTo("SIGN_IN_FAILED");
+            assertThat(failure.isRetryable()).isFalse();
+        }
+        assertThat(gate.calls).hasSize(2);
+    }
+
+    /** The test ends the streams as the server does when a token expires. */
+    @Test
+    void streamsThatOutliveTheirTokenGoOnWithTheNext() {
+        gate.expect("Bearer first");
+        AtomicReference<String> token = new AtomicReference<>("first");
+        try (MqClient client = client().token(token::get).build();
+                Producer producer = client.producer(TOPIC);
+                Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
+            publish(producer, "a");
+            token.set("second");
+            gate.expect("Bearer second");
+            broker.breakStreams(FakeAuthInterceptor.refusal());
+            broker.groups().breakStreams(FakeAuthInterceptor.refusal());
+            leaders.breakStreams(FakeAuthInterceptor.refusal());
+            publish(producer, "b");
+            await().until(() -> consumer.poll(Duration.ofMillis(100)).stream()
+                    .anyMatch(message -> message.payloadText().equals("b")));
+            await().untilAsserted(() -> assertThat(gate.calls)
+                    .contains("PublishStream Bearer second", "Consume Bearer second", "WatchLeader Bearer second"));
+        }
+        assertThat(broker.stored(0)).containsExactly("a", "b");
+    }
+
+    @Test
+    void openProducerWhosePasswordWasChangedFails() {
+        try (MqClient client = client().user("zoë", "naïve: pass").build();
+                Producer producer = client.producer(TOPIC)) {
+            publish(producer, "a");
+            gate.expect("Basic other");
+            broker.breakStreams(FakeAuthInterceptor.refusal());
+            await().untilAsserted(() -> {
+                MqException failure = catchThrowableOfType(
+                        MqException.class, () -> producer.send(Message.of("b"), (published, why) -> {}));
+                assertThat(failure).isNotNull();
+                assertThat(failure.reason()).isEqualTo("SIGN_IN_FAILED");
+            });
+        }
+        assertThat(second.calls("PublishStream")).isEqualTo(2);
+    }
+
+    @Test
+    void workerWhoseUserWasDeletedFails() {
+        try (MqClient client = client().user("zoë", "naïve: pass").build();
+                QueueWorker worker =
+                        client.worker(WorkerConfig.group("g", TOPIC).build(), message -> {})) {
+            gate.expect("Basic other");
+            broker.groups().breakStreams(FakeAuthInterceptor.refusal());
+
+            assertThatThrownBy(worker.ended()::get)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            MqException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(Code.UNAUTHENTICATED));
+        }
+    }
+
+    @Test
+    void tokensMayBeAwayForAMoment() {
+        gate.expect("Bearer there");
+        Iterator<String> tokens = List.of("away", "away", "away").iterator();
+        try (MqClient client = client().token(() -> tokens.hasNext() ? tokens.next() + " now" : "there")
+                        .build();
+                Producer producer = client.producer(TOPIC)) {
+            publish(producer, "a");
+        }
+        assertThat(broker.stored(0)).containsExactly("a");
+        assertThat(gate.calls).allMatch(call -> call.endsWith(" Bearer there"));
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "se cret", "secret\r\nmq-caller: admin", "secrét"})
+    void textThatIsNoTokenIsRefusedAndNotRepeated(String token) {
+        assertThatThrownBy(() -> client().token(token))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining("cr");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a:b"})
+    void nameThatBasicCannotSayIsRefused(String name) {
+        assertThatThrownBy(() -> client().user(name, "secret"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("\"" + name + "\"")
+                .hasMessageNotContaining("secret");
+    }
+
+    // ---- plain text
+
+    /** Returns gRPC's description of an established connection. */
+    private static RequestInfo connection(String address, SecurityLevel level) throws UnknownHostException {
+        InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(address), 50051);
+        return new RequestInfo() {
+            @Override
+            public MethodDescriptor<?, ?> getMethodDescriptor() {
+                return MessageQueueServiceGrpc.getListTopicsMethod();
+            }
+
+            @Override
+            public SecurityLevel getSecurityLevel() {
+                return level;
+            }
+
+            @Override
+            public String getAuthority() {
+                return "localhost";
+            }
+
+            @Override
+            public Attributes getTransportAttrs() {
+                return Attributes.newBuilder()
+                        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, server)
+                        .build();
+            }
+        };
+    }
+
+    /** Returns the authorization header that a call on this connection would carry. */
+    private static String sentTo(RequestInfo connection, boolean isPlainTextAllowed) {
+        AtomicReference<String> sent = new AtomicReference<>();
+        AuthCredentials.as("secret")
+                .credentials(isPlainTextAllowed)
+                .applyRequestMetadata(connection, Runnable::run, new MetadataApplier() {
+                    @Override
+                    public void apply(Metadata headers) {
+                        sent.set(headers.toString());
+                    }
+
+                    @Override
+                    public void fail(Status status) {
+                        sent.set(status.getCode() + " " + status.getDescription());
+                    }
+                });
+        return sent.get();
+    }
+
+    @Test
+    void plainTextGoesNoFurtherThanThisMachine() throws Exception {
+        assertThat(sentTo(connection("192.0.2.1", SecurityLevel.NONE), false))
+                .startsWith("UNAUTHENTICATED")
+                .contains("tls()")
+                .doesNotContain("secret");
+        assertThat(sentTo(connection("127.0.0.1", SecurityLevel.NONE), false)).contains("secret");
+        assertThat(sentTo(connection("::1", SecurityLevel.NONE), false)).contains("secret");
+        assertThat(sentTo(connection("192.0.2.1", SecurityLevel.PRIVACY_AND_INTEGRITY), false))
+                .contains("secret");
+        assertThat(sentTo(connection("192.0.2.1", SecurityLevel.NONE), true)).contains("secret");
+    }
+}

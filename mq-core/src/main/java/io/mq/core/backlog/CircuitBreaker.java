@@ -1,0 +1,133 @@
+package io.mq.core.backlog;
+
+import io.mq.core.message.Packer;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Unpacker;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A circuit breaker that keeps a broken consumer from dead-lettering a whole partition. While the breaker is tripped,
+ * only single trial messages are leased, to test whether processing succeeds again.
+ */
+final class CircuitBreaker {
+    static final int KEYS = 100;
+    static final int KEY_HEAP_BYTES = 72;
+    private static final long TRIAL_MILLIS = 10_000;
+
+    /**
+     * The minimum number of failed keys that trips the breaker, since fewer suggest bad messages rather than a broken
+     * consumer. A very low {@code brake_percent} lowers this minimum.
+     */
+    private static final int FAILED_KEYS_MIN = 10;
+
+    /**
+     * The number of failures that a successful trial clears. With the default settings, two successful trials reset the
+     * breaker, but a consumer that fails nine messages in ten soon trips it again.
+     */
+    private static final int FORGIVEN_BY_TRIAL = 10;
+
+    /** Maps each recent key to whether it failed permanently, oldest first. Empty while there are no failures. */
+    private final Map<Long, Boolean> recent = new LinkedHashMap<>();
+
+    /**
+     * The number of acks before the first entry of {@link #recent}, each counted as one successful key. Counting them
+     * means that a healthy queue need not track keys, and that a few consecutive bad messages do not trip the breaker.
+     * Each later outcome replaces one of these acks. Invariant: {@code earlierAcks + recent.size() <= KEYS}.
+     */
+    private int earlierAcks;
+
+    private int failures;
+    private long nextTrial;
+
+    boolean isOpen(RetryPolicy retries) {
+        int percent = retries.brakePercent();
+        return failures >= Math.min(FAILED_KEYS_MIN, percent + 1)
+                && 100 * failures > percent * (earlierAcks + recent.size());
+    }
+
+    /** Returns the number of messages that may be leased now. */
+    int allowance(RetryPolicy retries, long now) {
+        if (!isOpen(retries)) {
+            return Integer.MAX_VALUE;
+        }
+        return now >= nextTrial ? 1 : 0;
+    }
+
+    void leased(RetryPolicy retries, long now) {
+        if (isOpen(retries)) {
+            nextTrial = now + TRIAL_MILLIS;
+        }
+    }
+
+    void failed(Slot slot) {
+        note(keyOf(slot), true);
+    }
+
+    void succeeded(Slot slot, RetryPolicy retries) {
+        if (failures == 0) {
+            earlierAcks = Math.min(earlierAcks + 1, KEYS);
+            return;
+        }
+        if (isOpen(retries)) {
+            forgiveOldest();
+            nextTrial = 0;
+        }
+        note(keyOf(slot), false);
+        if (failures == 0) {
+            release();
+        }
+    }
+
+    private void forgiveOldest() {
+        int left = Math.max(0, failures - FORGIVEN_BY_TRIAL);
+        for (Map.Entry<Long, Boolean> each : recent.entrySet()) {
+            if (failures > left && each.setValue(false)) {
+                failures--;
+            }
+        }
+    }
+
+    void release() {
+        earlierAcks += recent.size() - failures;
+        recent.clear();
+        failures = 0;
+        nextTrial = 0;
+    }
+
+    private static long keyOf(Slot slot) {
+        return slot.key == Slot.NO_KEY ? slot.offset : slot.key;
+    }
+
+    private void note(long key, boolean hasFailed) {
+        earlierAcks = Math.max(0, earlierAcks - 1);
+        forget(key);
+        if (recent.size() == KEYS) {
+            forget(recent.keySet().iterator().next());
+        }
+        recent.put(key, hasFailed);
+        failures += hasFailed ? 1 : 0;
+    }
+
+    private void forget(long key) {
+        failures -= Boolean.TRUE.equals(recent.remove(key)) ? 1 : 0;
+    }
+
+    int heapBytes() {
+        return recent.size() * KEY_HEAP_BYTES;
+    }
+
+    void pack(Packer out) {
+        out.add(nextTrial)
+                .addAll(recent.entrySet(), each -> out.add(each.getKey()).add(each.getValue()))
+                .add(earlierAcks);
+    }
+
+    void load(Unpacker in) {
+        nextTrial = in.nextLong();
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            note(in.nextLong(), in.nextFlag());
+        }
+        earlierAcks = in.nextInt();
+    }
+}

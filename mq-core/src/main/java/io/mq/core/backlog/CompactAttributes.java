@@ -1,0 +1,81 @@
+package io.mq.core.backlog;
+
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Place;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The compact form in which a slot stores its {@link MessageAttributes}. The expiry time, dead-letter offset and copy offset are
+ * stored per message, and all other fields are in a shared object. A nack, dead letter or copy therefore adds a small,
+ * fixed size to a message, which can be reserved in advance.
+ */
+class CompactAttributes {
+    /** The heap size without an expiry time. A message cannot gain an expiry time after it enters the backlog. */
+    static final int HEAP_BYTES = 32;
+
+    /** The shared part of the notes, in which the expiry time, dead-letter offset and copy offset are 0. */
+    final MessageAttributes common;
+
+    private final long deadLetterOffset;
+    private final long copyOffset;
+
+    private static final class Expiring extends CompactAttributes {
+        private final long expiresAt;
+
+        Expiring(MessageAttributes attributes, MessageAttributes common) {
+            super(attributes, common);
+            this.expiresAt = attributes.expiresAt();
+        }
+
+        @Override
+        long expiresAt() {
+            return expiresAt;
+        }
+
+        @Override
+        int heapBytes() {
+            return HEAP_BYTES + Long.BYTES;
+        }
+    }
+
+    private CompactAttributes(MessageAttributes attributes, MessageAttributes common) {
+        this.common = common;
+        this.deadLetterOffset = attributes.deadLetter().map(Place::offset).orElse(0L);
+        this.copyOffset = attributes.copy().map(Place::offset).orElse(0L);
+    }
+
+    /** @param shared interns the part of the notes that messages have in common */
+    static CompactAttributes of(MessageAttributes attributes, UnaryOperator<MessageAttributes> shared) {
+        MessageAttributes common = shared.apply(with(attributes, 0, 0, 0));
+        return attributes.expiresAt() == Expiry.NEVER ? new CompactAttributes(attributes, common) : new Expiring(attributes, common);
+    }
+
+    long expiresAt() {
+        return Expiry.NEVER;
+    }
+
+    int heapBytes() {
+        return HEAP_BYTES;
+    }
+
+    MessageAttributes expand() {
+        return with(common, expiresAt(), deadLetterOffset, copyOffset);
+    }
+
+    private static MessageAttributes with(MessageAttributes attributes, long expiresAt, long deadLetterOffset, long copyOffset) {
+        return new MessageAttributes(
+                expiresAt,
+                attributes.cause(),
+                attributes.reason(),
+                at(attributes.deadLetter(), deadLetterOffset),
+                at(attributes.copy(), copyOffset),
+                attributes.isEdited(),
+                attributes.original(),
+                attributes.isSelected());
+    }
+
+    private static Optional<Place> at(Optional<Place> place, long offset) {
+        return place.map(present -> new Place(present.log(), offset));
+    }
+}

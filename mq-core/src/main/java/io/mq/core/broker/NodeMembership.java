@@ -1,0 +1,81 @@
+package io.mq.core.broker;
+
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.StartupException;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.overview.NodeReport;
+import io.mq.core.storage.DataDirectory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** This node's membership in a cluster, as seen by the broker. The clustering layer implements this interface. */
+public interface NodeMembership {
+
+    /** Returns this node's name in the cluster. */
+    String nodeId();
+
+    /** Reports the ids of the master keys configured on this node. The broker calls this method first. */
+    void hasMasterKeys(Set<Long> ids);
+
+    /** Returns the number of shards in the cluster. */
+    int shards();
+
+    /**
+     * Returns the opener for a shard's Raft log. Called once per shard, in shard order.
+     *
+     * @param shard the zero-based shard number
+     * @param checkpoint the log position up to which this node has recovered from local storage
+     * @param entryBytesMax the maximum size of a log entry
+     */
+    RaftLog.Opener log(DataDirectory directory, int shard, LogPosition checkpoint, int entryBytesMax);
+
+    /**
+     * Called once, after all shards have been recovered and connected to their Raft logs.
+     *
+     * @throws StartupException if the node cannot join the cluster or is not allowed to
+     * @throws IOException if a Raft log cannot be read
+     */
+    void opened(List<ShardData> shards) throws IOException;
+
+    /**
+     * Called once, when the broker starts serving. Supplies the status and report that other nodes can request from
+     * this node.
+     */
+    void serving(BrokerStatus status, Supplier<NodeReport> report);
+
+    /** Requests the reports of the other nodes and waits briefly for them. Nodes that do not respond are omitted. */
+    Map<String, NodeReport> reportsOfOthers();
+
+    /** Returns the leadership of the given shard. */
+    Leadership leadership(int shard);
+
+    /** Returns whether this node has been admitted as a member of the cluster, as far as it knows. */
+    boolean isMember();
+
+    ClusterOperations operations();
+
+    ClusterStatistics statistics();
+
+    /**
+     * Transfers this node's leaderships to other nodes before shutdown, if possible. Blocks for a short, bounded time.
+     */
+    void drain();
+
+    /**
+     * Returns whether every node with a replica is reachable, and every reachable node supports the given
+     * {@linkplain io.mq.core.command.FeatureLevels feature level}.
+     */
+    boolean isKnownToAll(int featureLevel);
+
+    /** Returns whether every node with a replica is reachable, and every reachable node has the given master key. */
+    boolean isMasterKeyKnownToAll(long masterKeyId);
+
+    /** Returns the problems that keep this node from participating in the cluster, as messages for the operator. */
+    List<String> problems();
+}

@@ -1,0 +1,106 @@
+package io.mq.core.delivery;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Decides which messages a log reader receives at a given time: those that match its filter and have not expired. */
+public final class DeliveryFilter {
+
+    private final Topic topic;
+    private final Filter filter;
+    private final long nowMillis;
+
+    /** The topic's TTL, or {@link Expiry#NEVER} if it has none. */
+    private final long ttlMillis;
+
+    DeliveryFilter(Topic topic, Filter filter, long nowMillis) {
+        this.topic = topic;
+        this.filter = filter;
+        this.nowMillis = nowMillis;
+        this.ttlMillis = Expiry.of(topic, 0);
+    }
+
+    /**
+     * Creates an instance from the current settings of the topic and the group.
+     *
+     * @param group the consumer group, or the empty string for a reader without a group
+     */
+    public static DeliveryFilter of(StateView state, Topic topic, String group, long nowMillis) {
+        return new DeliveryFilter(
+                state.topic(topic.id()).orElse(topic), group.isEmpty() ? Filter.ALL : state.filter(group), nowMillis);
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    /** Returns whether every batch must be examined, because the group has a filter or the topic has a TTL. */
+    boolean isFine() {
+        return !filter.isAll() || ttlMillis != Expiry.NEVER;
+    }
+
+    /** Returns whether the batch has expired under the topic's TTL. */
+    boolean hasExpired(RecordBatch batch) {
+        return ttlMillis != Expiry.NEVER && batch.appendTimeMillis() + ttlMillis <= nowMillis;
+    }
+
+    /**
+     * Returns whether any record of the batch can expire. Decompresses the batch, and returns false if it is malformed.
+     */
+    boolean hasTtl(RecordBatch batch) {
+        try {
+            for (ByteBuffer record : batch.records()) {
+                if (TtlHeader.mayBeIn(record)
+                        && RecordCodec.isRecord(record)
+                        && Expiry.of(topic, RecordCodec.decodeCompactly(RecordCodec.withBoundedHeaders(record)), 0)
+                                != Expiry.NEVER) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (InvalidBatchException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether a record matches the filter and has not expired.
+     *
+     * @throws InvalidBatchException if the record had to be decoded and is malformed
+     */
+    public boolean admits(RecordBatch batch, ByteBuffer encoded, int attempt) {
+        if (hasExpired(batch)) {
+            return false;
+        }
+        if (filter.isAll() && !TtlHeader.mayBeIn(encoded)) {
+            return true;
+        }
+        Record record = RecordCodec.decodeCompactly(encoded);
+        long time = batch.appendTimeMillis();
+        return Expiry.of(topic, record, time) > nowMillis && filter.matches(record, time, attempt);
+    }
+
+    /**
+     * Returns the offset at which to continue after a slice. If the slice ends with an expired batch, the time index is
+     * used to skip all further expired batches without reading them. Only that case may block on the disk.
+     *
+     * @param nextOffset the offset that the reader has reached
+     */
+    public long resumeAt(SegmentLog log, LogSlice slice, long nextOffset) throws IOException {
+        RecordBatch last = slice.batches().get(slice.batches().size() - 1);
+        if (!hasExpired(last)) {
+            return nextOffset;
+        }
+        return Math.max(nextOffset, Math.min(log.offsetAtTime(nowMillis - ttlMillis + 1), log.end()));
+    }
+}

@@ -1,0 +1,96 @@
+package io.mq.core.journal;
+
+import io.mq.core.command.StateMachine;
+import io.mq.core.error.BrokerException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The commands of one group commit, which are written, fsynced and applied together.
+ *
+ * <p>Large appends can be {@linkplain StateMachine#forceIntoSegments written directly to their segments}. This requires
+ * applying them before they are durable, which is safe only for appends. Such a group therefore contains no other
+ * commands.
+ */
+final class GroupCommit {
+
+    private final int bytesMax;
+    private final int placedBytesMin;
+    private final List<Entry<?>> entries = new ArrayList<>();
+    private int bytes = JournalBlock.HEADER_BYTES;
+    private boolean hasAppendsOnly = true;
+
+    /**
+     * Creates an empty group.
+     *
+     * @param bytesMax the maximum size of the journal block, unless a single command is larger
+     * @param placedBytesMin the minimum number of bytes per partition for writing directly to the segment
+     */
+    GroupCommit(int bytesMax, int placedBytesMin) {
+        this.bytesMax = bytesMax;
+        this.placedBytesMin = placedBytesMin;
+    }
+
+    /** Adds a command to this group. Returns false if the command must wait for the next group commit. */
+    boolean add(Entry<?> next) {
+        if (!entries.isEmpty() && !isJoinedBy(next)) {
+            return false;
+        }
+        entries.add(next);
+        bytes += JournalBlock.sizeOf(next.size());
+        hasAppendsOnly &= next.isAppend();
+        return true;
+    }
+
+    private boolean isJoinedBy(Entry<?> next) {
+        if (bytes + JournalBlock.sizeOf(next.size()) > bytesMax) {
+            return false;
+        }
+        return next.isAppend() ? hasAppendsOnly || next.size() < placedBytesMin : !isPlaced();
+    }
+
+    /** Returns whether this group consists only of appends, and is large enough to be written directly to segments. */
+    boolean isPlaced() {
+        return hasAppendsOnly && bytes >= placedBytesMin;
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    List<Entry<?>> entries() {
+        return entries;
+    }
+
+    int size() {
+        return entries.size();
+    }
+
+    /** Returns the padded size of a journal block that holds all the commands in full. */
+    int blockBytes() {
+        return JournalBlock.padded(bytes);
+    }
+
+    /** Applies the commands with consecutive indexes, and returns the actions that complete their futures. */
+    List<Runnable> apply(StateMachine stateMachine, long firstIndex) {
+        List<Runnable> completions = new ArrayList<>(entries.size());
+        for (Entry<?> entry : entries) {
+            completions.add(entry.apply(stateMachine, firstIndex + completions.size()));
+        }
+        return completions;
+    }
+
+    /** Applies the commands as one Raft log entry, in which all commands have the same index. */
+    List<Runnable> applyAsOne(StateMachine stateMachine, long index) {
+        return entries.stream().map(entry -> entry.apply(stateMachine, index)).toList();
+    }
+
+    void refuse(BrokerException answer) {
+        entries.forEach(entry -> entry.refuse(answer));
+    }
+
+    /** Returns the total encoded size of the commands, without the overhead of the block. */
+    long commandBytes() {
+        return entries.stream().mapToLong(Entry::size).sum();
+    }
+}

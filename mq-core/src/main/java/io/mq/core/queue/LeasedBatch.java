@@ -1,0 +1,138 @@
+package io.mq.core.queue;
+
+import io.mq.batch.Record;
+import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A batch of messages that are leased to a consumer but not yet read from disk. Deferring the read lets the sender
+ * reserve memory first.
+ */
+public final class LeasedBatch {
+    private final QueueContext context;
+    private final Topic topic;
+    private final Duration lease;
+    private final List<Share> shares;
+    private final Runnable permissionCheck;
+
+    /** The messages granted by one lease in one partition. */
+    record Share(QueueId queue, long leaseId, List<Granted> granted) {
+        int bytes() {
+            return granted.stream().mapToInt(Granted::bytes).sum();
+        }
+
+        List<MessageSettlement> released() {
+            return granted.stream()
+                    .map(each -> new MessageSettlement(each.offset(), leaseId, SettlementAction.RELEASE))
+                    .toList();
+        }
+    }
+
+    LeasedBatch(QueueContext context, Topic topic, Duration lease, List<Share> shares, Runnable permissionCheck) {
+        this.context = context;
+        this.topic = topic;
+        this.lease = lease;
+        this.shares = List.copyOf(shares);
+        this.permissionCheck = permissionCheck;
+    }
+
+    public Duration lease() {
+        return lease;
+    }
+
+    public int count() {
+        return shares.stream().mapToInt(share -> share.granted.size()).sum();
+    }
+
+    public int bytes() {
+        return shares.stream().mapToInt(Share::bytes).sum();
+    }
+
+    /**
+     * Reads the messages, omitting those that the group's filter rejects at this delivery attempt. If the read fails,
+     * all messages are released.
+     */
+    public CompletableFuture<List<LeasedMessage>> open() {
+        return context.read(this::read).whenComplete((messages, failure) -> {
+            if (failure != null) {
+                release();
+            }
+        });
+    }
+
+    /** Returns undelivered messages to the queue without using an attempt. */
+    public void release() {
+        shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released()));
+    }
+
+    private List<LeasedMessage> read() {
+        permissionCheck.run();
+        List<LeasedMessage> messages = new ArrayList<>();
+        shares.forEach(share -> read(share, messages));
+        if (!messages.isEmpty()) {
+            long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
+            context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
+        }
+        return messages;
+    }
+
+    private void read(Share share, List<LeasedMessage> messages) {
+        Filter filter = context.state().filter(share.queue.group());
+        PartitionId partition = share.queue.partition();
+        List<MessageSettlement> dropped = new ArrayList<>();
+        // A message that was damaged when the queue read ahead has size 0, so the lease's byte limit did not cover it.
+        // Limit the total size of such messages here.
+        long unsizedBytes = 0;
+        for (Granted each : share.granted) {
+            if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {
+                dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.RELEASE));
+                continue;
+            }
+            Optional<Record> record;
+            try {
+                record = context.records()
+                        .content(topic, each.content())
+                        .or(() -> readMoved(share.queue, each.offset()));
+            } catch (BrokerException e) {
+                DamagedRecords.requireDamage(e);
+                dropped.add(DamageReport.park(each.offset(), share.leaseId));
+                continue;
+            }
+            unsizedBytes += each.bytes() == 0 ? record.map(Record::sizeInBytes).orElse(0) : 0;
+            if (record.isPresent() && filter.matches(record.get(), each.appendedAt(), each.attempt())) {
+                messages.add(new LeasedMessage(
+                        new QueuedRecord(
+                                topic,
+                                partition.partition(),
+                                each.offset(),
+                                Instant.ofEpochMilli(each.appendedAt()),
+                                record.get()),
+                        each.attempt(),
+                        new Token(partition, each.offset(), share.leaseId).toString()));
+            } else {
+                dropped.add(new MessageSettlement(each.offset(), share.leaseId, record.isPresent() ? SettlementAction.FILTER : SettlementAction.MISS));
+            }
+        }
+        context.settleUnanswered(topic, share.queue, dropped);
+    }
+
+    /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */
+    private Optional<Record> readMoved(QueueId queue, long offset) {
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.find(offset))
+                .flatMap(item -> context.records().content(topic, item.content()));
+    }
+}

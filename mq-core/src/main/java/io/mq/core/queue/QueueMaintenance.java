@@ -1,0 +1,181 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The periodic queue maintenance that a partition's leader performs even without consumers. It expires leases, delays
+ * and TTLs, writes dead letters, advances redrives, reads ahead to keep the statistics accurate, and appends scheduled
+ * messages when they are due.
+ */
+public final class QueueMaintenance {
+    private static final Logger LOG = System.getLogger(QueueMaintenance.class.getName());
+
+    /** The number of ready messages that a queue reads ahead of demand, to evaluate their keys, filter and expiry. */
+    private static final int READ_AHEAD = 1000;
+
+    /**
+     * The maximum number of queues that start their first read in one step. Each pending read holds about 2 kB that no
+     * memory budget covers.
+     */
+    private static final int FIRST_READS_MAX = 256;
+
+    private final QueueContext context;
+    private final Copier copier;
+    private final QueueTasks tasks;
+
+    /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
+    private Set<QueueId> openCircuits = Set.of();
+
+    QueueMaintenance(QueueContext context) {
+        this.context = context;
+        this.copier = new Copier(context);
+        this.tasks = new QueueTasks(context);
+    }
+
+    /**
+     * Runs one maintenance pass. Must be called periodically, by one thread at a time. The interval determines the
+     * precision of delays.
+     */
+    public void step() {
+        StateView state = context.state();
+        context.memory().measure();
+        Set<QueueId> openCircuitsNow = new HashSet<>();
+        int firstReads = 0;
+        for (String group : state.queueGroups()) {
+            for (Topic topic : state.topicsOf(group)) {
+                for (int partition = 0; partition < topic.partitions(); partition++) {
+                    if (!context.host().leads(topic, partition)) {
+                        continue;
+                    }
+                    Optional<Backlog> backlog = state.storedBacklog(group, topic, partition);
+                    if (backlog.isEmpty()
+                            && firstReads < FIRST_READS_MAX
+                            && wantsFirstRead(group, topic.partition(partition))) {
+                        firstReads++;
+                        backlog = state.backlog(group, topic, partition);
+                    }
+                    backlog.ifPresent(present -> keep(topic, present, openCircuitsNow));
+                }
+                widen(group, topic);
+            }
+        }
+        openCircuits = openCircuitsNow;
+        long now = context.now();
+        state.delayIndexes()
+                .filter(delayIndex -> delayIndex.hasWork(now))
+                .map(delayIndex -> delayIndex.log().main())
+                .forEach(partition -> state.topic(partition.topicId())
+                        .filter(topic -> partition.partition() < topic.partitions()
+                                && context.host().leads(topic, partition.partition()))
+                        .ifPresent(topic -> tasks.start(
+                                "scheduled publishing", partition, () -> new DueMessages(context, topic, partition).publish())));
+    }
+
+    private boolean wantsFirstRead(String group, PartitionId partition) {
+        return context.memory().mayReadAhead()
+                && context.state()
+                        .offset(group, partition)
+                        .flatMap(begin -> context.state()
+                                .log(partition)
+                                .filter(log -> Math.max(begin.offset(), log.start()) < log.end()))
+                        .isPresent();
+    }
+
+    /**
+     * Starts the group in newly added partitions. Only the group coordinator does this, because other nodes cannot
+     * distinguish a new partition from a group that is being created or deleted.
+     */
+    private void widen(String group, Topic topic) {
+        if (!context.state().hasBegunEverywhere(group, topic)
+                && context.host().refusalOfStreams(group).isEmpty()) {
+            tasks.start(
+                    "start in new partitions",
+                    group,
+                    () -> context.host().widen(group, topic).thenApply(begun -> false));
+        }
+    }
+
+    private void keep(Topic topic, Backlog backlog, Set<QueueId> openCircuitsNow) {
+        QueueId queue = backlog.id();
+        RetryPolicy retries = context.state().settings(queue.group()).retries();
+        BacklogSummary summary = backlog.summary(context.now(), retries);
+        if (summary.isDue() || readAhead(queue, summary) > 0) {
+            tasks.start("maintenance", queue, () -> advance(topic, backlog, retries));
+        }
+        if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
+            tasks.start("dead-lettering", queue, () -> copier.writeDeadLetters(topic, backlog));
+        }
+        if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
+            LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.circuitOpen(topic, queue));
+        }
+    }
+
+    private int readAhead(QueueId queue, BacklogSummary summary) {
+        return !context.memory().mayReadAhead()
+                ? 0
+                : Math.max(
+                        0,
+                        Math.min(READ_AHEAD - summary.ready(), context.intake().capacity(queue, summary)));
+    }
+
+    private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
+        QueueId queue = backlog.id();
+        BacklogSummary summary = backlog.summary(context.now(), retries);
+        int wanted = readAhead(queue, summary);
+        if (wanted == 0 && !summary.isDue()) {
+            // The memory was used up while this task waited. Submit nothing, because even an empty command would create
+            // a backlog.
+            return CompletableFuture.completedFuture(false);
+        }
+        return context.intake()
+                .admit(
+                        topic,
+                        queue,
+                        summary,
+                        wanted,
+                        admission -> context.submit(
+                                topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())))
+                .thenApply(none -> false);
+    }
+
+    /**
+     * Copies the records below {@code start} that queues still need, so that retention can truncate the log.
+     *
+     * @param then runs after each successful step, so that a full disk can be freed before all copying has finished
+     */
+    public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
+        for (Backlog backlog : users) {
+            context.state()
+                    .topic(backlog.id().partition().topicId())
+                    .filter(topic -> backlog.firstNeeded(log) < start)
+                    .ifPresent(topic -> tasks.start(
+                            "copy before retention",
+                            Map.entry(backlog.id(), log),
+                            () -> copier.keep(topic, backlog, log, start).thenApply(goesOn -> {
+                                then.run();
+                                return goesOn;
+                            })));
+        }
+    }
+
+    /** Completes when the topic can be deleted without losing unsettled messages of another topic. */
+    public CompletableFuture<Void> prepareDeletion(Topic topic) {
+        return DeadLetterDeletion.prepare(context, topic);
+    }
+}

@@ -1,0 +1,62 @@
+package io.mq.core.queue;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Runs the background tasks of a partition leader step by step, with at most one task per name and subject.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+final class QueueTasks {
+    private static final Logger LOG = System.getLogger(QueueTasks.class.getName());
+    private static final Executor AFTER_REST =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final QueueContext context;
+    private final Set<TaskKey> running = ConcurrentHashMap.newKeySet();
+
+    private record TaskKey(String name, Object subject) {}
+
+    QueueTasks(QueueContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Starts a task unless it is already running.
+     *
+     * @param step runs on a thread that may block on the disk, and is repeated as long as it returns true
+     */
+    void start(String name, Object subject, Supplier<CompletableFuture<Boolean>> step) {
+        TaskKey task = new TaskKey(name, subject);
+        if (running.add(task)) {
+            run(task, step);
+        }
+    }
+
+    private void run(TaskKey task, Supplier<CompletableFuture<Boolean>> step) {
+        var unused = context.readAndSubmit(step).whenComplete((goesOn, failure) -> {
+            if (failure != null) {
+                // Log expected failures at debug level: the health check already reports a full disk, corruption or a
+                // missing leader.
+                LOG.log(
+                        Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
+                        () -> "The %s of %s failed and will be retried".formatted(task.name, task.subject),
+                        failure);
+                AFTER_REST.execute(() -> running.remove(task));
+            } else if (goesOn) {
+                run(task, step);
+            } else {
+                running.remove(task);
+            }
+        });
+    }
+}

@@ -1,0 +1,249 @@
+package io.mq.core.session;
+
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.Caller;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Permissions;
+import io.mq.core.access.Quota;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.TopicScope;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Names;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Authorizes the operations of one caller. Each check uses the current rules, users and tokens.
+ *
+ * <p>Thread-safe.
+ */
+public final class Authorizer {
+
+    /** Allows everything. Used if authentication is off, and for anonymous callers if it is optional. */
+    static final Authorizer FREE = new Authorizer(null, null, null, null, null);
+
+    /**
+     * How long cached permissions stay valid. Credentials can expire without a policy change, so they are rechecked at
+     * this interval.
+     */
+    private static final long TRUST_MILLIS = 1_000;
+
+    /** Null only in {@link #FREE}, which allows everything. */
+    private final Identity identity;
+
+    private final AccessPolicy policy;
+    private final InstantSource clock;
+    private final Refusals refusals;
+
+    private volatile Known known;
+
+    /** The operations that a long-lived call has used, to be authorized again periodically. Null for other calls. */
+    private final Set<Use> uses;
+
+    /** The latest entry of {@link #uses}. It saves a set insertion when a stream repeats the same operation. */
+    private volatile Use lastUse;
+
+    /** The caller's permissions and quota, cached for one revision of the policy. */
+    private record Known(
+            int revision, long untilMillis, Caller caller, Permissions permissions, Optional<Quota> quota) {}
+
+    private record Use(Operation operation, Kind kind, String name) {
+
+        boolean is(Operation otherOperation, Kind otherKind, String otherName) {
+            return operation == otherOperation && kind == otherKind && name.equals(otherName);
+        }
+    }
+
+    /** A listener for denied operations. */
+    @FunctionalInterface
+    interface Refusals {
+        void refused(Caller caller, Operation operation, Resource resource);
+    }
+
+    Authorizer(Identity identity, AccessPolicy policy, InstantSource clock, Refusals refusals) {
+        this(identity, policy, clock, refusals, null);
+    }
+
+    private Authorizer(Identity identity, AccessPolicy policy, InstantSource clock, Refusals refusals, Set<Use> uses) {
+        this.identity = identity;
+        this.policy = policy;
+        this.clock = clock;
+        this.refusals = refusals;
+        this.uses = uses;
+    }
+
+    /**
+     * Returns a copy for a long-lived call. The copy records the operations that it allows, so that {@link #lost} can
+     * detect a revoked permission.
+     */
+    Authorizer longLived() {
+        return identity == null ? this : new Authorizer(identity, policy, clock, refusals, ConcurrentHashMap.newKeySet());
+    }
+
+    private Known known() {
+        Known current = known;
+        int revision = policy.revision();
+        if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
+            // The revision was read before the policy, so the next check detects any concurrent change.
+            Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::gone);
+            current = new Known(
+                    revision,
+                    clock.millis() + TRUST_MILLIS,
+                    caller,
+                    policy.permissionsOf(caller),
+                    policy.quotaOf(caller));
+            known = current;
+        }
+        return current;
+    }
+
+    private static BrokerException gone() {
+        return BrokerException.of(
+                Reason.UNAUTHENTICATED,
+                "the password, token or certificate of this call is no longer valid; sign in again");
+    }
+
+    Identity identity() {
+        return identity == null ? Identity.NOBODY : identity;
+    }
+
+    void requireUser() {
+        if (identity != null && !caller().isKnown()) {
+            throw unknown();
+        }
+    }
+
+    private static BrokerException unknown() {
+        return BrokerException.of(
+                Reason.UNAUTHENTICATED,
+                "this call requires authentication: send a password or a token, or connect with a client certificate");
+    }
+
+    public Caller caller() {
+        return identity == null ? Caller.UNKNOWN : known().caller;
+    }
+
+    /** Returns the caller's quota, or empty if the caller is unlimited. */
+    Optional<Quota> quota() {
+        return identity == null ? Optional.empty() : known().quota;
+    }
+
+    /** Returns one limit of the caller's quota, or {@link Long#MAX_VALUE} if that limit is not set. */
+    long max(QuotaLimit bound) {
+        return quota().map(quota -> quota.bounds().get(bound)).orElse(Long.MAX_VALUE);
+    }
+
+    public boolean allows(Operation operation, Kind kind, String name) {
+        if (identity == null) {
+            return true;
+        }
+        boolean isAllowed = known().permissions.allow(operation, kind, name);
+        if (isAllowed && uses != null) {
+            note(operation, kind, name);
+        }
+        return isAllowed;
+    }
+
+    /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */
+    boolean isDenied(Operation operation, Kind kind, String name) {
+        return identity != null && known().permissions.deny(operation, kind, name);
+    }
+
+    TopicScope consumableTopics() {
+        return identity == null ? TopicScope.EVERY_TOPIC : known().permissions.consumableTopics();
+    }
+
+    private void note(Operation operation, Kind kind, String name) {
+        Use last = lastUse;
+        if (last == null || !last.is(operation, kind, name)) {
+            Use use = new Use(operation, kind, name);
+            uses.add(use);
+            lastUse = use;
+        }
+    }
+
+    /** @throws BrokerException if the caller is not allowed to perform the operation */
+    public void require(Operation operation, Kind kind, String name) {
+        if (!allows(operation, kind, name)) {
+            throw refused(operation, new Resource(kind, name));
+        }
+    }
+
+    /** Returns whether the caller may know that the resource exists. */
+    public boolean sees(Kind kind, String name) {
+        return identity == null || known().permissions.isVisible(kind, name);
+    }
+
+    /**
+     * Returns the operations that the caller may perform on a resource. This query is not audited.
+     *
+     * @param name empty to list the operations that are allowed on at least one resource of the kind
+     */
+    public List<Operation> operations(Kind kind, Optional<String> name) {
+        if (identity == null) {
+            return List.copyOf(kind.operations());
+        }
+        Permissions permissions = known().permissions;
+        List<String> names = name.map(List::of).orElseGet(() -> permissions.examples(kind));
+        return kind.operations().stream()
+                .filter(operation -> names.stream()
+                        .anyMatch(each -> (operation == Operation.DESCRIBE && kind != Kind.CLUSTER)
+                                ? permissions.isVisible(kind, each)
+                                : permissions.allow(operation, kind, each)))
+                .toList();
+    }
+
+    void requireVisible(Kind kind, String name) {
+        if (!sees(kind, name)) {
+            throw refused(Operation.DESCRIBE, new Resource(kind, name));
+        }
+    }
+
+    /** Creates the error for a denied operation. The error does not reveal whether the resource exists. */
+    private BrokerException refused(Operation operation, Resource resource) {
+        if (resource.kind() != Kind.CLUSTER) {
+            // Reject an invalid name first, so that arbitrary input is not copied into the message or the audit log.
+            Names.requireValid(resource.kind().toString(), resource.name(), Names.CHARS_MAX);
+        }
+        return refused(operation, resource, "%s %s".formatted(operation, resource));
+    }
+
+    /** @param action describes the denied operation in the error message */
+    BrokerException refused(Operation operation, Resource resource, String action) {
+        Caller caller = caller();
+        refusals.refused(caller, operation, resource);
+        if (!caller.isKnown()) {
+            return unknown();
+        }
+        return BrokerException.of(
+                Reason.PERMISSION_DENIED,
+                "'%s' may not %s; ask an administrator for permission".formatted(caller.name(), action),
+                Map.of("operation", operation.toString(), "resource", resource.toString()));
+    }
+
+    /**
+     * Authorizes a long-lived call again. Returns the error that must end the call, or empty if the call may continue.
+     */
+    Optional<BrokerException> lost() {
+        if (identity == null) {
+            return Optional.empty();
+        }
+        try {
+            for (Use use : uses) {
+                require(use.operation, use.kind, use.name);
+            }
+            // Check the credentials even if the call has not used any permission yet.
+            known();
+            return Optional.empty();
+        } catch (BrokerException e) {
+            return Optional.of(e);
+        }
+    }
+}

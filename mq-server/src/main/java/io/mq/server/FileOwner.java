@@ -1,0 +1,53 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Transfers files created by root to the OS user who runs the node.
+ *
+ * @param user empty if this process does not run as root, in which case ownership is left unchanged
+ */
+record FileOwner(Optional<UserPrincipal> user) {
+
+    private static final String ROOT = "root";
+
+    /** Takes the owner of the data directory as the node's user, or else the owner of its nearest existing ancestor. */
+    static FileOwner of(Path dataDirectory) throws IOException {
+        if (!ROOT.equals(System.getProperty("user.name"))) {
+            return new FileOwner(Optional.empty());
+        }
+        return new FileOwner(Optional.of(Files.getOwner(existing(dataDirectory))));
+    }
+
+    /** Returns the directory if it exists, and otherwise its nearest existing ancestor. */
+    static Path existing(Path directory) {
+        return Files.exists(directory) ? directory : existing(directory.getParent());
+    }
+
+    void takeWithFiles(Path folder) throws IOException {
+        take(List.of(folder));
+        try (Stream<Path> files = Files.list(folder)) {
+            take(files.toList());
+        }
+    }
+
+    /** Changes the owner of each file that root owns to the node's user. */
+    void take(List<Path> files) throws IOException {
+        if (user.isEmpty()) {
+            return;
+        }
+        for (Path file : files) {
+            // Do not follow symlinks, or the user could plant one to gain ownership of its target.
+            if (Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(ROOT)) {
+                Files.setAttribute(file, "posix:owner", user.get(), LinkOption.NOFOLLOW_LINKS);
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.mq.server;
+
+import fish.payara.micro.boot.loader.ExplodedURLClassloader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.Manifest;
+
+/**
+ * A class loader for Payara that finds classes through a {@link JarIndex}. Payara's own loader searches about 300 jars
+ * in turn for each of 15,000 classes.
+ */
+final class ServerClassLoader extends ExplodedURLClassloader {
+
+    /**
+     * Name prefixes of the Payara modules that mq does not use. Their service files are hidden, so that they do not
+     * initialize during deployment. Their classes stay loadable, because other modules refer to them.
+     */
+    private static final List<String> DORMANT_MODULES = List.of(
+            "gf-jms-injection",
+            "hibernate-validator-cdi",
+            "jakarta.faces",
+            "jersey-bean-validation",
+            "jersey-media-jaxb",
+            "jersey-media-json-jackson",
+            "jersey-media-moxy",
+            "jersey-media-multipart",
+            "krazo-",
+            "microprofile-opentracing",
+            "payara-jbatch",
+            "payara-jsr107",
+            "payara-micro-cdi",
+            "security-connector-o",
+            "tyrus-",
+            "wasp",
+            "web-sse");
+
+    /** The directory of {@link java.util.ServiceLoader} provider files. */
+    private static final String SERVICES = "META-INF/services/";
+
+    private final JarIndex modules;
+
+    private ServerClassLoader(Path directory) throws IOException {
+        super(directory.toFile());
+        modules = JarIndex.of(List.of(getURLs()));
+    }
+
+    /** Unpacks the application server's modules into a directory. */
+    static ServerClassLoader unpack(Path directory) throws IOException {
+        return new ServerClassLoader(directory);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        String path = name.replace('.', '/') + ".class";
+        JarIndex.Found found = modules.find(path).orElseThrow(() -> new ClassNotFoundException(name));
+        try {
+            definePackageOf(name, found);
+            return define(name, found);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    /** Defines the package from the jar's manifest, because libraries read their version from it. */
+    private void definePackageOf(String className, JarIndex.Found found) throws IOException {
+        String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
+        if (getDefinedPackage(name) != null) {
+            return;
+        }
+        Manifest manifest = found.jar().getManifest();
+        if (manifest != null) {
+            definePackage(name, manifest, found.source().getLocation());
+        }
+    }
+
+    private Class<?> define(String name, JarIndex.Found found) throws IOException {
+        JarEntry entry = found.entry();
+        try (InputStream in = found.jar().getInputStream(entry)) {
+            byte[] bytes = in.readNBytes(Math.toIntExact(entry.getSize()));
+            return defineClass(name, bytes, 0, bytes.length, found.source());
+        }
+    }
+
+    /**
+     * Checks the index first. Most lookups miss, because the application's class loaders delegate to this loader first.
+     */
+    @Override
+    public URL findResource(String name) {
+        return modules.find(name).isEmpty() ? null : super.findResource(name);
+    }
+
+    @Override
+    public Enumeration<URL> findResources(String name) throws IOException {
+        List<URL> found = Collections.list(super.findResources(name));
+        if (name.startsWith(SERVICES)) {
+            found.removeIf(ServerClassLoader::isDormant);
+        }
+        return Collections.enumeration(found);
+    }
+
+    private static boolean isDormant(URL resource) {
+        String path = resource.getPath();
+        String jar = path.substring(0, path.lastIndexOf("!/"));
+        String module = jar.substring(jar.lastIndexOf('/') + 1);
+        return DORMANT_MODULES.stream().anyMatch(module::startsWith);
+    }
+}

@@ -1,0 +1,70 @@
+package io.mq.system.chaos.heavy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Seeded random choices that favor the limits. Not thread-safe; use {@link #split()} for another thread. */
+final class RandomChoices {
+
+    private final SplittableRandom random;
+
+    RandomChoices(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    RandomChoices split() {
+        return new RandomChoices(random.nextLong());
+    }
+
+    /** Returns a uniformly distributed value. Both bounds are inclusive. */
+    int between(int min, int max) {
+        return random.nextInt(min, max + 1);
+    }
+
+    /**
+     * Returns a value from 1 to the limit. A third of the values are the limit, a third uniform, and a third
+     * log-uniform.
+     */
+    int upTo(int limit) {
+        return switch (random.nextInt(3)) {
+            case 0 -> limit;
+            case 1 -> between(1, limit);
+            default -> (int) Math.pow(limit, random.nextDouble());
+        };
+    }
+
+    boolean oneIn(int odds) {
+        return random.nextInt(odds) == 0;
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Returns incompressible bytes. */
+    ByteString bytes(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    /** Returns lowercase ASCII letters. */
+    String letters(int count) {
+        return characters(count, 'a');
+    }
+
+    /** Returns text for limits that count characters. Half of the results take three bytes per character in UTF-8. */
+    String text(int chars) {
+        return characters(chars, oneIn(2) ? 'a' : '\u4e00');
+    }
+
+    private String characters(int count, char first) {
+        char[] chars = new char[count];
+        for (int i = 0; i < count; i++) {
+            chars[i] = (char) (first + random.nextInt(26));
+        }
+        return new String(chars);
+    }
+}

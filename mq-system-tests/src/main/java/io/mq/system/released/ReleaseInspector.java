@@ -1,0 +1,184 @@
+package io.mq.system.released;
+
+import io.grpc.StatusException;
+import io.mq.system.process.Ports;
+import io.mq.system.process.ServerOptions;
+import io.mq.system.process.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Runs a server on the data of a released version, and observes it through its public interfaces. The results are keyed
+ * by the names of the files in which they are recorded.
+ */
+public final class ReleaseInspector {
+
+    static final String SINGLE_NODE = "single-node";
+    static final String CLUSTER_NODE = "cluster-node";
+
+    private static final String NODE_ID = "n1";
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 50;
+
+    private final Path recorded;
+    private final Path work;
+    private Consumer<ServerProcess> afterwards = server -> {};
+
+    /**
+     * Creates an observer for one release.
+     *
+     * @param recorded the directory with the data archives, and the requests and commands to run
+     * @param work an empty directory for data
+     */
+    public ReleaseInspector(Path recorded, Path work) {
+        this.recorded = recorded;
+        this.work = work;
+    }
+
+    /** Sets an action to run on each server after it has been observed. */
+    public ReleaseInspector then(Consumer<ServerProcess> more) {
+        afterwards = more;
+        return this;
+    }
+
+    private Map<String, Promises> finish(ServerProcess server, Map<String, Promises> found) {
+        afterwards.accept(server);
+        return found;
+    }
+
+    /** Observes a single node. */
+    public Map<String, Promises> singleNode()
+            throws IOException, InterruptedException, StatusException, TimeoutException {
+        ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
+        try (ServerProcess server = ServerProcess.start(options)) {
+            return finish(
+                    server,
+                    Map.of(
+                            SINGLE_NODE + ".txt",
+                            Contents.read(server),
+                            "rest.txt",
+                            RestPromises.of(server.httpUrl(), headings("rest.txt")),
+                            "commands.txt",
+                            CommandPromises.of(
+                                    options(SINGLE_NODE, "commands"), headings("commands.txt"), server.httpUrl())));
+        }
+    }
+
+    /** Observes the single node's data after it has become the first node of a cluster. */
+    public Map<String, Promises> grownNode()
+            throws IOException, InterruptedException, StatusException, TimeoutException {
+        try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
+            awaitMember(server);
+            return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server)));
+        }
+    }
+
+    /** Observes a node whose data was written in a cluster. */
+    public Map<String, Promises> clusterNode()
+            throws IOException, InterruptedException, StatusException, TimeoutException {
+        try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
+            awaitMember(server);
+            return finish(
+                    server,
+                    Map.of(
+                            CLUSTER_NODE + ".txt",
+                            Contents.read(server),
+                            "cluster-rest.txt",
+                            RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
+                            "metrics.txt",
+                            MetricPromises.of(metrics(server))));
+        }
+    }
+
+    /** Reads the settings and error reasons from the reference pages. */
+    public static Map<String, Promises> pages(Path docs) throws IOException {
+        return Map.of("settings.txt", PagePromises.settings(docs), "errors.txt", PagePromises.errors(docs));
+    }
+
+    private Iterable<String> headings(String file) throws IOException {
+        return Promises.read(recorded.resolve(file)).headings();
+    }
+
+    /** Returns options with the settings that the release's data needs, such as its master key. */
+    ServerOptions serverIn(String directory) {
+        ServerOptions options = ServerOptions.in(work.resolve(directory));
+        Path settings = recorded.resolve("server.properties").toAbsolutePath();
+        return Files.exists(settings) ? options.with("mq.config", settings.toString()) : options;
+    }
+
+    private ServerOptions options(String archive, String directory) throws IOException {
+        ServerOptions options = serverIn(directory);
+        DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
+        // The recorded producers must not expire, however old the recording is.
+        return options.with("mq.producers.expiration", "3650d");
+    }
+
+    /** Disables authentication, because a cluster would need certificates, which expire. Users are still stored. */
+    static ServerOptions withoutSignIn(ServerOptions options) {
+        return options.with("mq.access.sign-in", "off");
+    }
+
+    private static ServerOptions inCluster(ServerOptions options) {
+        String cluster = "127.0.0.1:" + Ports.freeInARow(2);
+        return withoutSignIn(options)
+                .withArguments(
+                        "--addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--http-addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--data-dir",
+                        "data",
+                        "--node-id",
+                        NODE_ID,
+                        "--cluster-addr",
+                        cluster,
+                        "--cluster-seeds",
+                        cluster);
+    }
+
+    /** Waits for the readiness check, because a cluster node prints its ready message before a leader is elected. */
+    private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
+        HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
+        if (health.statusCode() != 200) {
+            throw new IOException("the node is not ready after %d s; /health/ready returned %d %s%n%s"
+                    .formatted(WAIT_MAX.toSeconds(), health.statusCode(), health.body(), server.errors()));
+        }
+    }
+
+    /**
+     * Polls the metrics, because a node omits the time lag from a scrape if sampling it takes too long. A timeout needs
+     * no failure here: the comparison with the recording reports the missing metric.
+     */
+    private static String metrics(ServerProcess server) throws IOException, InterruptedException {
+        return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"))
+                .body();
+    }
+
+    /** Returns the first response that matches, or the last one after the timeout. */
+    private static HttpResponse<String> poll(String url, Predicate<HttpResponse<String>> isAwaited)
+            throws IOException, InterruptedException {
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
+        long end = System.nanoTime() + WAIT_MAX.toNanos();
+        while (true) {
+            HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+            if (isAwaited.test(answer) || System.nanoTime() - end > 0) {
+                return answer;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.mq.web.console;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
+import jakarta.ws.rs.core.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.regex.Pattern;
+
+/** Sets the security headers that restrict what a browser may do with a response. Other clients ignore them. */
+public final class SecurityHeaders {
+
+    static final String POLICY = "Content-Security-Policy";
+
+    private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
+
+    /** Requires Trusted Types but allows no policy, so the browser never turns a string into markup or script. */
+    private static final String OWN_FILES = NOTHING
+            + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
+            + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    private static final Pattern IMPORT_MAP = Pattern.compile("(?s)<script type=\"importmap\">(.*?)</script>");
+
+    private SecurityHeaders() {}
+
+    /** Forbids scripts and framing, whatever the content. The caller must continue with the returned response. */
+    public static HttpServletResponse applyTo(HttpServletRequest request, HttpServletResponse response) {
+        response.setHeader(POLICY, NOTHING);
+        response.setHeader("X-Content-Type-Options", "nosniff");
+        response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
+        return request.getHeader("X-Requested-With") == null ? response : new BearerChallengeResponse(response);
+    }
+
+    /** Browsers accept only inline import maps, so the policy allows the page's import map by its hash. */
+    static String policyOf(String page) {
+        String map =
+                IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
+        try {
+            byte[] asParsed = map.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(asParsed);
+            return OWN_FILES.formatted(Base64.getEncoder().encodeToString(hash));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM must support SHA-256", e);
+        }
+    }
+
+    /**
+     * Replaces the Basic challenge with Bearer, so that the browser does not open its password dialog over the page's
+     * form.
+     */
+    private static final class BearerChallengeResponse extends HttpServletResponseWrapper {
+
+        BearerChallengeResponse(HttpServletResponse response) {
+            super(response);
+        }
+
+        @Override
+        public void setHeader(String name, String value) {
+            super.setHeader(name, name.equalsIgnoreCase(HttpHeaders.WWW_AUTHENTICATE) ? "Bearer realm=\"mq\"" : value);
+        }
+    }
+}

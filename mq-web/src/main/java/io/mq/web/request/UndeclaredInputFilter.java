@@ -1,0 +1,94 @@
+package io.mq.web.request;
+
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.ResourceInfo;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.ext.Provider;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Rejects query parameters and bodies that the resource method does not declare. */
+@Provider
+public class UndeclaredInputFilter implements ContainerRequestFilter {
+
+    /** Bodies that count as empty, for clients that always send JSON. */
+    private static final Set<String> NOTHING = Set.of("", "{}", "null");
+
+    private static final int NOTHING_BYTES_MAX = 100;
+
+    @Context
+    private ResourceInfo resource;
+
+    @Override
+    public void filter(ContainerRequestContext request) throws IOException {
+        Method method = resource.getResourceMethod();
+        Optional<String> free = free(method).or(() -> free(resource.getResourceClass()));
+        if (free.filter(String::isEmpty).isPresent()) {
+            return;
+        }
+        boolean takesBody =
+                Stream.of(method.getParameterAnnotations()).anyMatch(annotations -> annotations.length == 0);
+        Collection<?> names = (Collection<?>) request.getProperty(RequestHead.NAMES);
+        List<String> known = parameters(method);
+        if (known.isEmpty() && !names.isEmpty()) {
+            throw Names.unexpected(
+                    names.iterator().next().toString(),
+                    takesBody ? "put it in the body" : "this request has no parameters");
+        }
+        requireDeclared(names, known, free);
+        if (!takesBody && request.hasEntity()) {
+            requireNothing(request.getEntityStream());
+        }
+    }
+
+    private static Optional<String> free(AnnotatedElement declared) {
+        return Optional.ofNullable(declared.getAnnotation(ExtraParameters.class)).map(ExtraParameters::value);
+    }
+
+    private static List<String> parameters(Method method) {
+        return queryParameters(method)
+                .map(declared -> declared.getAnnotation(QueryParam.class).value())
+                .toList();
+    }
+
+    /** Returns the method's query parameters, including the fields of each {@link BeanParam}. */
+    public static Stream<AnnotatedElement> queryParameters(Method method) {
+        return Stream.of(method.getParameters())
+                .<AnnotatedElement>flatMap(parameter -> parameter.isAnnotationPresent(BeanParam.class)
+                        ? Stream.of(parameter.getType().getDeclaredFields())
+                        : Stream.of(parameter))
+                .filter(declared -> declared.isAnnotationPresent(QueryParam.class));
+    }
+
+    private static void requireDeclared(Collection<?> names, List<String> known, Optional<String> free) {
+        Set<String> given = new HashSet<>();
+        for (Object written : names) {
+            String name = Names.declared(written.toString());
+            if (!known.contains(name) && free.filter(name::startsWith).isEmpty()) {
+                throw Names.unknown("", written.toString(), known, known);
+            }
+            if (!given.add(name)) {
+                throw Field.invalid(written.toString(), "is specified more than once");
+            }
+        }
+    }
+
+    private static void requireNothing(InputStream body) throws IOException {
+        String text = new String(body.readNBytes(NOTHING_BYTES_MAX), StandardCharsets.ISO_8859_1);
+        if (!NOTHING.contains(text.strip())) {
+            throw Field.invalid("body", "is not allowed in this request");
+        }
+    }
+}

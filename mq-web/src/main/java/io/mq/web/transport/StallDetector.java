@@ -1,0 +1,46 @@
+package io.mq.web.transport;
+
+import java.time.Duration;
+
+/**
+ * Decides when a client sends or reads too slowly. Only time in which the node waits for the client counts.
+ *
+ * <p>Thread-safe.
+ */
+final class StallDetector {
+
+    static final Duration TICK = Duration.ofMillis(250);
+
+    /** Longer than an outage that a TCP connection usually survives. */
+    private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
+    /** While others need its memory, a client must move {@link #STEP_BYTES} in this time: about 50 KiB/s. */
+    private static final Duration STEP_MAX = Duration.ofSeconds(5);
+
+    private static final int STEP_BYTES = 256 << 10;
+
+    private long idleTicksMax = IDLE_MAX.dividedBy(TICK);
+    private int idleTicks;
+    private int stepTicks;
+    private long stepBytes;
+
+    synchronized void setIdleMax(Duration idleMax) {
+        idleTicksMax = idleMax.dividedBy(TICK);
+    }
+
+    synchronized void moved(int bytes) {
+        idleTicks = 0;
+        stepBytes += bytes;
+        if (stepBytes >= STEP_BYTES) {
+            stepBytes = 0;
+            stepTicks = 0;
+        }
+    }
+
+    /** Counts a tick of waiting for the client, and returns whether it is to be disconnected. */
+    synchronized boolean tick(boolean isMemoryContended) {
+        idleTicks++;
+        stepTicks++;
+        return idleTicks > idleTicksMax || (isMemoryContended && stepTicks > STEP_MAX.dividedBy(TICK));
+    }
+}
