@@ -23,11 +23,13 @@
     <module>mq-client</module>
     <module>mq-cli</module>
     <module>mq-core</module>
+    <module>mq-cluster</module>
     <module>mq-ejb</module>
     <module>mq-grpc</module>
     <module>mq-web</module>
     <module>mq-ear</module>
     <module>mq-server</module>
+    <module>mq-testkit</module>
     <module>mq-system-tests</module>
     <module>mq-bench-kafka</module>
     <module>mq-bench</module>

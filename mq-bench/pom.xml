@@ -10,12 +10,12 @@
   </parent>
   <artifactId>mq-bench</artifactId>
   <name>mq-bench</name>
-  <description>Load runs against the real server, each beside what it is compared with.</description>
+  <description>Benchmarks of the real server, and of the systems that it is compared with.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
-      <artifactId>mq-system-tests</artifactId>
+      <artifactId>mq-testkit</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -36,7 +36,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- What mq is measured beside: the clients are here, Kafka's broker is in a directory of its own. -->
+    <!-- The clients of the brokers that mq is compared with. Kafka's broker is in mq-bench-kafka. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -60,7 +60,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Kafka's clients log through it; without a binding it complains. -->
+    <!-- Kafka's clients log through SLF4J, which warns if it has no binding. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

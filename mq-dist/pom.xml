@@ -24,8 +24,13 @@
       <artifactId>mq-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- mq-bench depends on mq-system-tests, which ensures that the server is built first. Other brokers' clients and
-         JMH are excluded. -->
+    <!-- Packaged as mq-chaos.jar. It also ensures that the server is built first. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-system-tests</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- Other brokers' clients and JMH are excluded. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-bench</artifactId>

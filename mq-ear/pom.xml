@@ -22,12 +22,6 @@
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
-      <artifactId>mq-ejb</artifactId>
-      <version>${project.version}</version>
-      <classifier>ratisfixes</classifier>
-    </dependency>
-    <dependency>
-      <groupId>io.mq</groupId>
       <artifactId>mq-grpc</artifactId>
       <version>${project.version}</version>
       <type>ejb</type>
@@ -38,7 +32,7 @@
       <version>${project.version}</version>
       <type>war</type>
     </dependency>
-    <!-- The WAR is skinny: what it needs at run time lies in lib/. -->
+    <!-- The WAR is skinny: its runtime dependencies are in lib/. -->
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>

@@ -11,12 +11,17 @@
   <artifactId>mq-ejb</artifactId>
   <packaging>ejb</packaging>
   <name>mq-ejb</name>
-  <description>The only composition root: builds the broker from its parts and keeps it going.</description>
+  <description>The composition root: broker startup, the Derby checkpoint store, health checks and metrics.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-core</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-cluster</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -27,28 +32,6 @@
       <groupId>org.apache.derby</groupId>
       <artifactId>derbytools</artifactId>
     </dependency>
-    <!-- What Ratis has to say goes where everything else goes. -->
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-jdk14</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-core</artifactId>
@@ -57,7 +40,7 @@
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
     </dependency>
-    <!-- Payara Micro has it. -->
+    <!-- Provided by Payara Micro. -->
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
@@ -88,7 +71,15 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The JSON of Payara Micro. -->
+    <!-- Also provides junit-platform.properties and the ProcessSetup extension. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- The JSON-P implementation that Payara Micro uses. -->
     <dependency>
       <groupId>org.eclipse.parsson</groupId>
       <artifactId>parsson</artifactId>
@@ -128,19 +119,6 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <!-- The stacks that users see are those that run. -->
-      <resource>
-        <directory>${project.basedir}/../server-config/jgroups</directory>
-        <targetPath>io/mq/ejb/jgroups</targetPath>
-        <includes>
-          <include>*.xml</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <!-- Clusters wait for elections more than they compute. -->
       <plugin>
@@ -148,39 +126,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>3</forkCount>
-          <systemPropertyVariables>
-            <!-- Without the zero, Maven would evaluate the placeholder to nothing before Surefire sees it. -->
-            <mq.test.fork>0${surefire.forkNumber}</mq.test.fork>
-          </systemPropertyVariables>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-ejb-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>io/mq/ejb/ratisfixes/**</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <!-- What Ratis loads by name has to be where Ratis is: among the EAR's libraries. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>ratisfixes</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>ratisfixes</classifier>
-              <includes>
-                <include>io/mq/ejb/ratisfixes/**</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-system-tests</artifactId>
   <name>mq-system-tests</name>
-  <description>The real server as a process: used from outside, killed, starved, and asked what it still has.</description>
+  <description>System tests, chaos runs and release compatibility checks against real server processes.</description>
 
   <properties>
     <mq.server.jar>${project.basedir}/../mq-server/target/mq-server.jar</mq.server.jar>
@@ -19,7 +19,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- What swagger-request-validator-core brings is of several versions that do not fit each other. -->
+      <!-- swagger-request-validator-core pulls in Jackson modules of incompatible versions. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -43,6 +43,11 @@
       <artifactId>mq-cli</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-testkit</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
@@ -79,7 +84,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- What the tests inside the container see. -->
+    <!-- The tests that run inside the container compile against these modules. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-ejb</artifactId>
@@ -126,11 +131,11 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Holds requests and answers against the server's OpenAPI document. -->
+    <!-- Validates requests and responses against the server's OpenAPI document. -->
     <dependency>
       <groupId>com.atlassian.oai</groupId>
       <artifactId>swagger-request-validator-core</artifactId>
-      <!-- Newer ones need a newer Java than 17. -->
+      <!-- Later versions need a newer Java than 17. -->
       <version>2.46.1</version>
       <scope>test</scope>
     </dependency>
@@ -200,7 +205,22 @@
   <build>
     <finalName>mq-system-tests</finalName>
     <plugins>
-      <!-- A client of the REST interface, made as users make theirs. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- The generated REST client calls deprecated Jackson methods. -->
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-deprecation</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Generates a REST client from the OpenAPI document, as users do. -->
       <plugin>
         <groupId>org.openapitools</groupId>
         <artifactId>openapi-generator-maven-plugin</artifactId>

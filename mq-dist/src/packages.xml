@@ -31,7 +31,6 @@
     <copy todir="${programs}" file="../mq-cli/target/mq-cli.jar"/>
     <copy todir="${programs}" file="../mq-bench/target/mq-bench.jar"/>
     <copy tofile="${programs}/mq-chaos.jar" file="../mq-system-tests/target/mq-system-tests.jar"/>
-    <copy tofile="${programs}/lib/mq-system-tests-${project.version}.jar" file="${programs}/mq-chaos.jar"/>
     <copy todir="${programs}/lib" flatten="true">
       <file file="src/launcher.sh"/>
       <restrict>

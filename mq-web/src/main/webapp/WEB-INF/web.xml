@@ -3,7 +3,7 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/web-app_6_0.xsd"
          version="6.0">
-  <!-- io.mq.web.ErrorPage renders all errors that no resource handles. -->
+  <!-- io.mq.web.problem.ErrorPage renders all errors that no resource handles. -->
   <error-page>
     <location>/problem</location>
   </error-page>

@@ -1,5 +1,8 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.AddressOrder;
+import io.mq.client.internal.connection.ServerAddress;
+
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Errors;
+
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;

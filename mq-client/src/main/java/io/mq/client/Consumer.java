@@ -1,5 +1,21 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.Unary;
+import io.mq.client.internal.consumer.AssignedPartition;
+import io.mq.client.internal.consumer.AssignmentEvent;
+import io.mq.client.internal.consumer.Assignments;
+import io.mq.client.internal.consumer.ConsumeSession;
+import io.mq.client.internal.consumer.ConsumerEvents;
+import io.mq.client.internal.consumer.ConsumerLock;
+import io.mq.client.internal.consumer.ListenerDispatcher;
+import io.mq.client.internal.consumer.ListenerScheduler;
+import io.mq.client.internal.consumer.ReadyPartitions;
+import io.mq.client.internal.consumer.ReceiveBuffer;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Waiting;
+
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;

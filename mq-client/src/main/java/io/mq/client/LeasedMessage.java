@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import java.time.Instant;
 
 /** A message that is leased to a {@link QueueWorker} for one delivery attempt. Thread-safe. */

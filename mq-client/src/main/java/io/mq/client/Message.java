@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Arguments;
+
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import java.nio.ByteBuffer;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Fields;
+
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,5 +1,17 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.AddressOrder;
+import io.mq.client.internal.connection.AuthCredentials;
+import io.mq.client.internal.connection.Callbacks;
+import io.mq.client.internal.connection.Channels;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.LeaderWatch;
+import io.mq.client.internal.connection.Routes;
+import io.mq.client.internal.connection.ServerAddress;
+import io.mq.client.internal.connection.TlsFiles;
+import io.mq.client.internal.support.Errors;
+
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;

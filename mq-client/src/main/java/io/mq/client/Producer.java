@@ -1,5 +1,17 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.producer.BufferBudget;
+import io.mq.client.internal.producer.BuilderPool;
+import io.mq.client.internal.producer.KeylessPartitioner;
+import io.mq.client.internal.producer.PartitionSender;
+import io.mq.client.internal.producer.PublishFuture;
+import io.mq.client.internal.producer.ScheduledSends;
+import io.mq.client.internal.producer.ShardPipelines;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Times;
+import io.mq.client.internal.support.Waiting;
+
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Partitioner;
 import io.mq.batch.Record;

@@ -1,5 +1,9 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.Unary;
+import io.mq.client.internal.support.Arguments;
+
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.mq.proto.ChangedMessages;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import java.time.Duration;
 
 /**

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Fields;
+
 /**
  * The progress of a redrive, which is a background job that redelivers a queue group's dead and parked messages.
  *

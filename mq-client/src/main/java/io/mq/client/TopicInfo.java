@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import io.mq.proto.PartitionDescription;
 import io.mq.proto.TopicDescription;
 import java.time.Instant;

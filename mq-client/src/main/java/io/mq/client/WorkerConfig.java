@@ -1,6 +1,6 @@
 package io.mq.client;
 
-import static io.mq.client.Arguments.require;
+import static io.mq.client.internal.support.Arguments.require;
 
 import java.time.Duration;
 import java.util.Objects;

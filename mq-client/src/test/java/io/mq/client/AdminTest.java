@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.Callbacks;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

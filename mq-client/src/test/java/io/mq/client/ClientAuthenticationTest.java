@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.connection.AuthCredentials;
+
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

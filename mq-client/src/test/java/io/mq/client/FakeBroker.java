@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Reasons;
+
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;

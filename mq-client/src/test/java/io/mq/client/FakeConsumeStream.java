@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;

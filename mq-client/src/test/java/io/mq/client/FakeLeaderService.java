@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Times;
+
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.mq.proto.AdminServiceGrpc.AdminServiceImplBase;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Reasons;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -1,5 +1,7 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Reasons;
+
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -75,9 +75,6 @@ class ArchitectureTest {
             mayDependOn("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule placementKnowsNobody = mayDependOn("placement");
-
-    @ArchTest
     static final ArchRule filterKnowsErrors = mayDependOn("filter", "error");
 
     @ArchTest

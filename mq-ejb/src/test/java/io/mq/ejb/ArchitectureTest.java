@@ -18,7 +18,7 @@ import io.mq.core.SharedRules;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule theCompositionRootSeesNoEdge = noClasses()
+    static final ArchRule theCompositionRootDoesNotDependOnTheApis = noClasses()
             .should()
             .dependOnClassesThat(
                     resideInAnyPackage("io.mq.grpc..", "io.mq.web..", "io.mq.proto..", "io.grpc..", "jakarta.ws.rs.."));
@@ -38,7 +38,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("jakarta..", "org.eclipse.microprofile..", "io.prometheus.."));
 
     @ArchTest
-    static final ArchRule ofTheStoreOthersSeeNothingButTheStore = classes()
+    static final ArchRule theStoreIsTheOnlyPublicDerbyClass = classes()
             .that()
             .resideInAPackage("io.mq.ejb.derby")
             .and()
@@ -55,20 +55,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("jakarta..")
                     .and(resideOutsideOfPackages("jakarta.json..", "jakarta.security.enterprise..")));
-
-    @ArchTest
-    static final ArchRule aNodeKnowsTheOthersByTheirPortAlone = noClasses()
-            .that()
-            .resideInAPackage("io.mq.ejb.cluster")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage("io.mq.ejb.jgroups", "org.jgroups..", "org.apache.ratis.."));
-
-    @ArchTest
-    static final ArchRule theReplicatedLogKnowsNothingOfWhatANodeDecides = noClasses()
-            .that()
-            .resideInAnyPackage("io.mq.ejb.ratis", "io.mq.ejb.ratisfixes")
-            .should()
-            .dependOnClassesThat(resideInAnyPackage("io.mq.ejb.cluster", "io.mq.ejb.jgroups", "org.jgroups.."));
 
     @ArchTest
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;

@@ -1,5 +1,34 @@
 package io.mq.grpc;
 
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.auth.ClientConnections;
+import io.mq.grpc.auth.MethodPermissions;
+import io.mq.grpc.consume.ConsumeConfig;
+import io.mq.grpc.consume.GroupCoordinators;
+import io.mq.grpc.flow.InboundBudget;
+import io.mq.grpc.flow.LargeSendBudget;
+import io.mq.grpc.flow.OpenCalls;
+import io.mq.grpc.flow.OutboundFlowInterceptor;
+import io.mq.grpc.flow.SendBuffers;
+import io.mq.grpc.forward.ClientAddress;
+import io.mq.grpc.forward.Forwarding;
+import io.mq.grpc.forward.Routing;
+import io.mq.grpc.publish.LargePublishes;
+import io.mq.grpc.service.AdminService;
+import io.mq.grpc.service.BatchCalls;
+import io.mq.grpc.service.HealthReporter;
+import io.mq.grpc.service.LeaderWatches;
+import io.mq.grpc.service.LongLivedCalls;
+import io.mq.grpc.service.MessageQueueService;
+import io.mq.grpc.service.QueueCalls;
+import io.mq.grpc.service.UnaryResponder;
+import io.mq.grpc.transport.ConnectionLimit;
+import io.mq.grpc.transport.Decompressors;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.transport.GrpcConfig;
+import io.mq.grpc.transport.TlsDetection;
+import io.mq.grpc.wire.RequestParsing;
+
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;

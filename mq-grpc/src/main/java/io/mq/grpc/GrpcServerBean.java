@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import io.mq.grpc.transport.GrpcConfig;
+
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;

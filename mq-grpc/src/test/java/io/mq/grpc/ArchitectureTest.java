@@ -2,8 +2,8 @@ package io.mq.grpc;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -12,6 +12,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.broker.Broker;
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.flow.OutboundFlow;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -21,13 +23,13 @@ import java.util.concurrent.Executor;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule theEdgeSeesNeitherTheOtherEdgesNorTheirApi = noClasses()
+    static final ArchRule doesNotDependOnTheEjbOrRestModules = noClasses()
             .should()
-            .dependOnClassesThat(resideInAnyPackage("io.mq.ejb..", "io.mq.web..", "jakarta.ws.rs.."))
-            .as("the gRPC edge should see neither the composition root nor the REST edge");
+            .dependOnClassesThat(resideInAnyPackage("io.mq.ejb..", "io.mq.cluster..", "io.mq.web..", "jakarta.ws.rs.."))
+            .as("the gRPC API should depend on neither the composition root nor the REST API");
 
     @ArchTest
-    static final ArchRule theEdgeSeesOfMqOnlyTheCoreAndTheContract = noClasses()
+    static final ArchRule dependsOnlyOnTheCoreBatchAndProtoModules = noClasses()
             .should()
             .dependOnClassesThat(resideInAPackage("io.mq..")
                     .and(resideInAnyPackage("io.mq.grpc..", "io.mq.core..", "io.mq.batch..", "io.mq.proto..")
@@ -42,7 +44,7 @@ class ArchitectureTest {
 
     /** The layers below the broker are internal to it. */
     @ArchTest
-    static final ArchRule theEdgeGoesThroughTheBroker = noClasses()
+    static final ArchRule doesNotBypassTheBroker = noClasses()
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                     "io.mq.core.journal..",
@@ -53,10 +55,10 @@ class ArchitectureTest {
 
     /** Sessions perform the authorization checks, so calls must not bypass them. */
     @ArchTest
-    static final ArchRule theEdgeReachesWhatTheBrokerHasThroughSessions = noClasses()
+    static final ArchRule accessesBrokerServicesOnlyThroughSessions = noClasses()
             .should()
             .callMethodWhere(DescribedPredicate.describe(
-                    "to what the broker has",
+                    "the target is a service accessor of the broker",
                     call -> call.getTargetOwner().isEquivalentTo(Broker.class)
                             && List.of(
                                             "topics",
@@ -78,7 +80,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule everyContinuationNamesItsExecutor = noClasses()
             .that()
-            .doNotBelongToAnyOf(Inbox.class, OutboundFlow.class)
+            .doNotHaveFullyQualifiedName("io.mq.grpc.publish.Inbox")
+            .and()
+            .doNotBelongToAnyOf(OutboundFlow.class)
             .should()
             .callMethodWhere(DescribedPredicate.describe(
                     "that continues a future without an executor",
@@ -98,17 +102,47 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("com.google.rpc.."));
 
     @ArchTest
-    static final ArchRule nothingIsPublicButWhatTheContainerAndTheBeanNeed = classes()
-            .that()
-            .arePublic()
-            .should()
-            .haveSimpleName("GrpcServerBean")
-            .orShould()
-            .haveSimpleName("GrpcServer")
-            .orShould()
-            .haveSimpleName("GrpcConfig");
+    static final ArchRule packagesDependOnlyOnLowerLayers = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("root")
+            .definedBy("io.mq.grpc")
+            .layer("service")
+            .definedBy("io.mq.grpc.service..")
+            .layer("publish")
+            .definedBy("io.mq.grpc.publish..")
+            .layer("consume")
+            .definedBy("io.mq.grpc.consume..")
+            .layer("forward")
+            .definedBy("io.mq.grpc.forward..")
+            .layer("auth")
+            .definedBy("io.mq.grpc.auth..")
+            .layer("flow")
+            .definedBy("io.mq.grpc.flow..")
+            .layer("wire")
+            .definedBy("io.mq.grpc.wire..")
+            .layer("transport")
+            .definedBy("io.mq.grpc.transport..")
+            .whereLayer("root")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("service")
+            .mayOnlyBeAccessedByLayers("root")
+            .whereLayer("publish")
+            .mayOnlyBeAccessedByLayers("root", "service")
+            .whereLayer("consume")
+            .mayOnlyBeAccessedByLayers("root", "service")
+            .whereLayer("forward")
+            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume")
+            .whereLayer("auth")
+            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward")
+            .whereLayer("flow")
+            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward", "auth")
+            .whereLayer("wire")
+            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward", "auth", "flow")
+            .whereLayer("transport")
+            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward", "auth", "flow");
 
+    /** The pattern makes every package a slice, including the root package. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.mq.grpc.(*)..").should().beFreeOfCycles().allowEmptyShould(true);
+            slices().matching("io.mq.(**)").should().beFreeOfCycles();
 }

@@ -21,7 +21,7 @@ import org.assertj.core.api.AbstractAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Assertions on the error details that a client receives from a failed call. */
-final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRuntimeException> {
+public final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRuntimeException> {
 
     private FailedCallAssert(StatusRuntimeException failure) {
         super(failure, FailedCallAssert.class);
@@ -35,11 +35,11 @@ final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRunt
         return new FailedCallAssert((StatusRuntimeException) failure);
     }
 
-    static FailedCallAssert assertThatEnd(StatusRuntimeException end) {
+    public static FailedCallAssert assertThatEnd(StatusRuntimeException end) {
         return new FailedCallAssert(end);
     }
 
-    FailedCallAssert hasCode(Code code) {
+    public FailedCallAssert hasCode(Code code) {
         assertThat(actual.getStatus().getCode()).as("code of %s", actual).isEqualTo(code);
         return this;
     }
@@ -49,7 +49,7 @@ final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRunt
         return this;
     }
 
-    FailedCallAssert hasReason(Reason reason) {
+    public FailedCallAssert hasReason(Reason reason) {
         ErrorInfo info = detail(ErrorInfo.class)
                 .orElseThrow(() -> new AssertionError("no google.rpc.ErrorInfo in " + actual, actual));
         assertThat(info.getReason()).as("reason of %s", actual).isEqualTo(reason.name());
@@ -57,12 +57,12 @@ final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRunt
         return this;
     }
 
-    FailedCallAssert hasMetadata(String name, String value) {
+    public FailedCallAssert hasMetadata(String name, String value) {
         assertThat(detail(ErrorInfo.class).orElseThrow().getMetadataMap()).containsEntry(name, value);
         return this;
     }
 
-    FailedCallAssert names(String field) {
+    public FailedCallAssert names(String field) {
         BadRequest request = detail(BadRequest.class)
                 .orElseThrow(() -> new AssertionError("no google.rpc.BadRequest in " + actual, actual));
         assertThat(request.getFieldViolationsList())
@@ -71,7 +71,7 @@ final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRunt
         return this;
     }
 
-    FailedCallAssert saysWhenToRetry() {
+    public FailedCallAssert saysWhenToRetry() {
         RetryInfo retry = detail(RetryInfo.class)
                 .orElseThrow(() -> new AssertionError("no google.rpc.RetryInfo in " + actual, actual));
         assertThat(retry.getRetryDelay().getSeconds() * 1000L
@@ -81,12 +81,12 @@ final class FailedCallAssert extends AbstractAssert<FailedCallAssert, StatusRunt
         return this;
     }
 
-    FailedCallAssert doesNotAdviseToRetry() {
+    public FailedCallAssert doesNotAdviseToRetry() {
         assertThat(detail(RetryInfo.class)).isEmpty();
         return this;
     }
 
-    FailedCallAssert hasText(String... parts) {
+    public FailedCallAssert hasText(String... parts) {
         assertThat(actual.getStatus().getDescription()).contains(parts);
         return this;
     }

@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import io.mq.grpc.forward.Forwarding;
+import io.mq.grpc.wire.Times;
+
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +16,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
-import io.mq.core.broker.ForwardingCounters;
+import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.error.Reason;
 import io.mq.proto.AckMode;
 import io.mq.proto.AdminServiceGrpc;

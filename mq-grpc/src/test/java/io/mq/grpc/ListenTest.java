@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import io.mq.grpc.transport.GrpcConfig;
+import io.mq.grpc.transport.ListenAddresses;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

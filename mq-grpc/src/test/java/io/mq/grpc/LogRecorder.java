@@ -8,7 +8,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Records the log messages of mq and of its libraries. */
-final class LogRecorder extends Handler implements AutoCloseable {
+public final class LogRecorder extends Handler implements AutoCloseable {
 
     private final Logger root = Logger.getLogger("");
     private final List<String> texts = new CopyOnWriteArrayList<>();
@@ -18,12 +18,12 @@ final class LogRecorder extends Handler implements AutoCloseable {
         root.addHandler(this);
     }
 
-    static LogRecorder ofWarnings() {
+    public static LogRecorder ofWarnings() {
         return new LogRecorder(Level.WARNING);
     }
 
     /** Returns the messages logged so far, each with its logger name. */
-    List<String> texts() {
+    public List<String> texts() {
         return List.copyOf(texts);
     }
 

@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.Times;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

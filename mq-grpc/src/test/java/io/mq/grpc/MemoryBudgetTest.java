@@ -1,5 +1,9 @@
 package io.mq.grpc;
 
+import io.mq.grpc.flow.OpenCalls;
+import io.mq.grpc.transport.ConnectionLimit;
+import io.mq.grpc.wire.RequestElements;
+
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

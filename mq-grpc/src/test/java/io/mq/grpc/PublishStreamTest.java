@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import io.mq.grpc.publish.InFlightFrameLimit;
+import io.mq.grpc.publish.PublishStream;
+
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import io.mq.grpc.wire.Times;
+
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,11 +1,13 @@
 package io.mq.grpc;
 
+import io.mq.grpc.transport.GrpcConfig;
+
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
-import io.mq.core.broker.BrokerListener;
-import io.mq.core.broker.BrokerPlatform;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.Configuration;

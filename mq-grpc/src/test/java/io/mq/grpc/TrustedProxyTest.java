@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import io.mq.grpc.auth.AuthInterceptor;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;

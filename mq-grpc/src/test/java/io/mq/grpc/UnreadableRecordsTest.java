@@ -11,7 +11,7 @@ import io.grpc.Status.Code;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Seeds;
-import io.mq.core.broker.TopicCounters;
+import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.error.Reason;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.ConsumeInit;

@@ -24,7 +24,7 @@ final class ApplicationServer {
     /** The maximum size of the request line and headers. */
     private static final int HTTP_HEAD_BYTES_MAX = 1 << 18;
 
-    /** The JMX name of {@code io.mq.web.HttpMXBean}, through which the application is notified of a shutdown. */
+    /** The JMX name of {@code io.mq.web.grizzly.HttpMXBean}, through which the application is notified of a shutdown. */
     private static final String APPLICATION_HTTP = "io.mq:type=Http";
 
     private static final String CONFIG = "configs.config.server-config.";

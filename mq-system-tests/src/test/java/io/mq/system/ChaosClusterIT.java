@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.system.chaos.ClusterReport;
 import io.mq.system.chaos.ClusterRun;
-import io.mq.system.chaos.FaultKind;
-import io.mq.system.cluster.LoopbackNetwork;
-import io.mq.system.cluster.NamespaceNetwork;
-import io.mq.system.cluster.Network;
+import io.mq.system.chaos.fault.FaultKind;
+import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.NamespaceNetwork;
+import io.mq.testkit.cluster.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

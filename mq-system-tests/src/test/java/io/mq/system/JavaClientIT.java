@@ -22,7 +22,7 @@ import io.mq.client.Published;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
 import io.mq.client.TopicSettings;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

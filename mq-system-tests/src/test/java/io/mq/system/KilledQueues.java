@@ -2,7 +2,7 @@ package io.mq.system;
 
 import static io.mq.system.ConsumersContract.PARTITIONS;
 import static io.mq.system.RecordingCall.soon;
-import static io.mq.system.chaos.Calls.millis;
+import static io.mq.system.chaos.workload.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +13,7 @@ import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.RedriveProgress;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.Settlement.Action;
-import io.mq.system.chaos.QueueRound;
+import io.mq.system.chaos.queue.QueueRound;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

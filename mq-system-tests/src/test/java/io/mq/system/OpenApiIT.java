@@ -10,7 +10,7 @@ import com.atlassian.oai.validator.model.SimpleResponse;
 import com.atlassian.oai.validator.report.LevelResolver;
 import com.atlassian.oai.validator.report.ValidationReport;
 import com.atlassian.oai.validator.report.ValidationReport.Level;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import io.mq.system.rest.ApiClient;
 import io.mq.system.rest.ApiException;
 import io.mq.system.rest.ClusterApi;

@@ -7,7 +7,7 @@ import static io.mq.system.TestQueue.batch;
 import static io.mq.system.TestQueue.ids;
 import static io.mq.system.TestQueue.keyed;
 import static io.mq.system.TestQueue.leased;
-import static io.mq.system.chaos.Calls.millis;
+import static io.mq.system.chaos.workload.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.proto.Message;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import io.mq.system.released.ReleaseInspector;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.mq.client.MqClient;
 import io.mq.client.Producer;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;

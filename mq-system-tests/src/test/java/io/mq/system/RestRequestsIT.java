@@ -24,7 +24,7 @@ class RestRequestsIT extends RequestsContract {
     private RawHttp http;
 
     @Override
-    protected InetSocketAddress server() throws IOException {
+    public InetSocketAddress server() throws IOException {
         URI url = URI.create(SharedServer.running().httpUrl());
         InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
         http = new RawHttp(address);

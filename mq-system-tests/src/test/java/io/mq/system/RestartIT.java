@@ -22,7 +22,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

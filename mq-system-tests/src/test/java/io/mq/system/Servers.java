@@ -3,8 +3,8 @@ package io.mq.system;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.client.MqClient;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.mq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

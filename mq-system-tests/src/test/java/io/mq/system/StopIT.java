@@ -15,7 +15,7 @@ import io.mq.client.Published;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import io.mq.web.RawHttp;
 import java.io.IOException;
 import java.net.InetAddress;

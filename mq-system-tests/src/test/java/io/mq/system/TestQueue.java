@@ -1,7 +1,7 @@
 package io.mq.system;
 
 import static io.mq.system.RecordingCall.soon;
-import static io.mq.system.chaos.Calls.millis;
+import static io.mq.system.chaos.workload.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -31,7 +31,7 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
-import io.mq.system.chaos.Calls;
+import io.mq.system.chaos.workload.Calls;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,23 @@
 package io.mq.web;
 
+import io.mq.web.forward.ForwardedResource;
+import io.mq.web.forward.ForwardingFilter;
+import io.mq.web.representation.AccessText;
+import io.mq.web.representation.ClusterTable;
+import io.mq.web.resource.AccessResource;
+import io.mq.web.resource.CaughtUpFilter;
+import io.mq.web.resource.ClusterResource;
+import io.mq.web.resource.DeadLettersResource;
+import io.mq.web.resource.FetchResource;
+import io.mq.web.resource.GroupsResource;
+import io.mq.web.resource.NodeResource;
+import io.mq.web.resource.OverviewResource;
+import io.mq.web.resource.PublishResource;
+import io.mq.web.resource.QueueResource;
+import io.mq.web.resource.SearchResource;
+import io.mq.web.resource.TailResource;
+import io.mq.web.resource.TopicsResource;
+
 import io.mq.web.request.BasePaths;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;

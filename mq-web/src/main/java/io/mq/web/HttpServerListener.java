@@ -1,5 +1,13 @@
 package io.mq.web;
 
+import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.grizzly.HttpMXBean;
+import io.mq.web.grizzly.IgnoredUpgradeProbe;
+import io.mq.web.grizzly.MalformedPathProbe;
+import io.mq.web.grizzly.SendBufferProbe;
+import io.mq.web.grizzly.ShutdownHttpHandler;
+import io.mq.web.grizzly.TlsFilter;
+
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.core.tls.NodeTls;

@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import io.mq.web.problem.Problem;
+
 import io.mq.web.request.Field;
 import io.mq.web.request.OriginAttribute;
 import jakarta.json.bind.Jsonb;

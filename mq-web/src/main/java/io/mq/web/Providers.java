@@ -1,5 +1,8 @@
 package io.mq.web;
 
+import io.mq.web.problem.ProblemMappers;
+import io.mq.web.response.ResponseLimit;
+
 import io.mq.web.request.UndeclaredInputFilter;
 import io.mq.web.request.JsonBody;
 import io.mq.web.request.Parameters;

@@ -1,5 +1,8 @@
 package io.mq.web;
 
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -11,4 +14,49 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("io.mq.(**)").should().beFreeOfCycles();
+
+    /** The packages {@code request} and {@code transport} are below all these layers, so any layer may use them. */
+    @ArchTest
+    static final ArchRule dependenciesPointDownwards = layeredArchitecture()
+            .consideringAllDependencies()
+            .layer("root")
+            .definedBy("io.mq.web")
+            .layer("filter")
+            .definedBy("io.mq.web.filter")
+            .layer("forward")
+            .definedBy("io.mq.web.forward")
+            .layer("resource")
+            .definedBy("io.mq.web.resource")
+            .layer("representation")
+            .definedBy("io.mq.web.representation")
+            .layer("grizzly")
+            .definedBy("io.mq.web.grizzly")
+            .layer("console")
+            .definedBy("io.mq.web.console")
+            .layer("response")
+            .definedBy("io.mq.web.response")
+            .layer("problem")
+            .definedBy("io.mq.web.problem")
+            .whereLayer("root")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("filter")
+            .mayOnlyBeAccessedByLayers("root")
+            .whereLayer("forward")
+            .mayOnlyBeAccessedByLayers("root", "filter")
+            .whereLayer("resource")
+            .mayOnlyBeAccessedByLayers("root", "filter", "forward")
+            .whereLayer("representation")
+            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource")
+            .whereLayer("grizzly")
+            .mayOnlyBeAccessedByLayers("root", "filter")
+            .whereLayer("console")
+            .mayOnlyBeAccessedByLayers("root", "filter")
+            .whereLayer("response")
+            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource", "representation")
+            .whereLayer("problem")
+            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource", "representation", "grizzly");
 }

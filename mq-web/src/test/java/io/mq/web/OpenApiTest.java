@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import io.mq.web.forward.ForwardedResource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.web.request.UndeclaredInputFilter;

@@ -34,7 +34,7 @@ public abstract class RequestsContract {
     private RawHttp http;
 
     /** Returns the address of the server under test. */
-    protected abstract InetSocketAddress server() throws IOException;
+    public abstract InetSocketAddress server() throws IOException;
 
     /**
      * A request and its expected response.

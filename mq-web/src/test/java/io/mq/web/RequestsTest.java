@@ -27,7 +27,7 @@ class RequestsTest extends RequestsContract {
     private WebFixture fixture;
 
     @Override
-    protected InetSocketAddress server() throws IOException {
+    public InetSocketAddress server() throws IOException {
         fixture = new WebFixture(directory, Leadership.ALONE);
         return fixture.address();
     }

@@ -1,11 +1,19 @@
 package io.mq.web;
 
+import io.mq.web.filter.FrontFilter;
+import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.forward.HttpForwarderBean;
+import io.mq.web.grizzly.IgnoredUpgradeProbe;
+import io.mq.web.grizzly.MalformedPathProbe;
+import io.mq.web.grizzly.SendBufferProbe;
+import io.mq.web.resource.Responder;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
-import io.mq.core.broker.BrokerListener;
-import io.mq.core.broker.BrokerPlatform;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
@@ -51,7 +59,7 @@ import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
 
 /** Runs the REST API on a real broker and disk, with Grizzly and Jersey as in Payara Micro. */
-final class WebFixture implements AutoCloseable {
+public final class WebFixture implements AutoCloseable {
 
     private static final String WORKERS = "http-worker";
 
@@ -64,7 +72,7 @@ final class WebFixture implements AutoCloseable {
     private final HttpServer server = new HttpServer();
     private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
 
-    WebFixture(Path directory, Leadership leadership) throws IOException {
+    public WebFixture(Path directory, Leadership leadership) throws IOException {
         this(directory, leadership, "off");
     }
 
@@ -151,7 +159,7 @@ final class WebFixture implements AutoCloseable {
     static final class LongTimeoutForwarderBean extends HttpForwarderBean {
 
         @Override
-        protected Duration connectTimeout() {
+        public Duration connectTimeout() {
             return Duration.ofSeconds(30);
         }
     }
@@ -198,7 +206,7 @@ final class WebFixture implements AutoCloseable {
     }
 
     /** Starts another node that treats this node as the leader. */
-    WebFixture follower(Path directory) throws IOException {
+    public WebFixture follower(Path directory) throws IOException {
         KnownLeadership leadership = new KnownLeadership();
         leadership.update(
                 false,
@@ -206,7 +214,7 @@ final class WebFixture implements AutoCloseable {
         return new WebFixture(directory, leadership);
     }
 
-    Broker broker() {
+    public Broker broker() {
         return broker;
     }
 
@@ -218,7 +226,7 @@ final class WebFixture implements AutoCloseable {
     }
 
     @SuppressWarnings("AddressSelection") // The listener is bound to exactly this address.
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return new InetSocketAddress("127.0.0.1", listener.getPort());
     }
 

@@ -6,7 +6,7 @@ import io.mq.bench.compare.Comparison.Side;
 import io.mq.bench.compare.Median;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
-import io.mq.system.cluster.Node;
+import io.mq.testkit.cluster.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

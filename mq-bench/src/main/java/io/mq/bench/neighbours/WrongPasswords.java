@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.mq.bench.server.Endpoint;
 import io.mq.proto.PublishRequest;
-import io.mq.system.process.Login;
+import io.mq.testkit.process.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.mq.bench.server;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mq.client.MqClient;
-import io.mq.system.process.Login;
+import io.mq.testkit.process.Login;
 
 /** The {@code host:port} address of a server, and the TLS settings and credentials for connecting to it. */
 public record Endpoint(String address, Login login) {

@@ -1,6 +1,6 @@
 package io.mq.bench.server;
 
-import io.mq.system.process.Login;
+import io.mq.testkit.process.Login;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -2,9 +2,9 @@ package io.mq.bench.server;
 
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.client.MqClient;
-import io.mq.system.process.Login;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.mq.bench.server;
 
-import io.mq.system.process.Login;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.mq.bench.server;
 
-import io.mq.system.process.Login;
-import io.mq.system.process.SecuredDirectory;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.mq.bench.server;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.mq.system.process.Ports;
+import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

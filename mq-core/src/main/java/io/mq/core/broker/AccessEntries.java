@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.shard.Shard;
+
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.command.DeleteAccessEntryCommand;

@@ -1,8 +1,14 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.topic.Topics;
+
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
-import io.mq.core.broker.GroupDescription.GroupPartition;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.BrokerException;

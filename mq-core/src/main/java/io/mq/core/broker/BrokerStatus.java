@@ -1,5 +1,14 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.encryption.EncryptionMaintenance;
+import io.mq.core.broker.encryption.EncryptionStatus;
+import io.mq.core.broker.metrics.CorruptionReports;
+import io.mq.core.broker.metrics.TrafficCounters;
+import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.RecoverySummary;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterStatistics;

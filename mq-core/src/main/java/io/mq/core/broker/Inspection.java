@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.shard.ShardConsistency;
+
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;

@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.shard.ShardData;
+
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;

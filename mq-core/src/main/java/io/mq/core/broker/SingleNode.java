@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.shard.FeatureLevelUpgrader;
+
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;

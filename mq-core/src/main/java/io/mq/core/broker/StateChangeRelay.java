@@ -1,12 +1,14 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.metrics.TrafficCounters;
+
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Dispatchers;
-import io.mq.core.seal.Keyring;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;

@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /** The base class of the journals. Provides the queue of submitted work and the journal thread that consumes it. */
-abstract class QueuedJournal implements Journal {
+public abstract class QueuedJournal implements Journal {
 
     /** The interval between attempts to write applied batches to their segments while the disk is full. */
     static final Duration REVEAL_RETRY = Duration.ofMillis(100);

@@ -6,7 +6,7 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.Fetched;
+import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.DiscardRequest;

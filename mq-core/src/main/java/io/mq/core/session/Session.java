@@ -5,22 +5,22 @@ import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
-import io.mq.core.broker.BatchPublisher.Start;
+import io.mq.core.broker.publish.BatchPublisher.Start;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.Durability;
-import io.mq.core.broker.Fetched;
-import io.mq.core.broker.FetchedBatches;
-import io.mq.core.broker.GroupDescription;
-import io.mq.core.broker.GroupDescription.GroupPartition;
-import io.mq.core.broker.ProducerOpenRequest;
-import io.mq.core.broker.PublishRequest;
-import io.mq.core.broker.Published;
-import io.mq.core.broker.SeekRequest;
-import io.mq.core.broker.Shredded;
-import io.mq.core.broker.TopicSeekResult;
-import io.mq.core.broker.StuckReaders;
-import io.mq.core.broker.TopicDescription;
-import io.mq.core.broker.TopicCounters;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.fetch.FetchedBatches;
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.topic.Shredded;
+import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.broker.group.StuckReaders;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.CreateTopicCommand.Created;
@@ -346,7 +346,7 @@ public final class Session {
         return fetch(topic, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
     }
 
-    /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.MessageFetcher} */
+    /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.fetch.MessageFetcher} */
     public CompletableFuture<Fetched> fetch(
             String topic,
             int partition,

@@ -2,7 +2,7 @@ package io.mq.core.session;
 
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.TopicDescription;
+import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Timeline;
 import io.mq.core.search.Direction;

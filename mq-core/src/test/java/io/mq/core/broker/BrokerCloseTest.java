@@ -1,5 +1,8 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.Published;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -1,5 +1,12 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.shard.BrokerPlatform;
+
 import io.mq.batch.Record;
 import io.mq.batch.Records;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
@@ -50,7 +57,7 @@ public final class BrokerFixture implements AutoCloseable {
         this(root, new NioDisk());
     }
 
-    BrokerFixture(Path root, Disk disk) {
+    public BrokerFixture(Path root, Disk disk) {
         this.root = root;
         this.disk = disk;
         set("mq.data-dir", root.toString());
@@ -73,12 +80,12 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     /** Sets the listener that the broker uses from its next start. */
-    BrokerFixture withListener(BrokerListener newListener) {
+    public BrokerFixture withListener(BrokerListener newListener) {
         listener = newListener;
         return this;
     }
 
-    BrokerConfig config() {
+    public BrokerConfig config() {
         return BrokerConfig.from(
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))), HEAP_BYTES);
     }
@@ -108,7 +115,7 @@ public final class BrokerFixture implements AutoCloseable {
         store = new InMemoryCheckpointStore(checkpoint);
     }
 
-    InMemoryCheckpointStore store() {
+    public InMemoryCheckpointStore store() {
         return store;
     }
 
@@ -133,7 +140,7 @@ public final class BrokerFixture implements AutoCloseable {
         broker.topics().delete(topic).join();
     }
 
-    static PublishRequest request(String topic, Record record) {
+    public static PublishRequest request(String topic, Record record) {
         return new PublishRequest(topic, OptionalInt.empty(), record, false, Optional.of(Durability.FSYNCED));
     }
 
@@ -143,7 +150,7 @@ public final class BrokerFixture implements AutoCloseable {
                 .join();
     }
 
-    Published publish(String topic, int partition, String payload) {
+    public Published publish(String topic, int partition, String payload) {
         return broker.publisher()
                 .publish(new PublishRequest(
                         topic,
@@ -168,7 +175,7 @@ public final class BrokerFixture implements AutoCloseable {
                 .toList();
     }
 
-    Subscription join(String group, String consumerId, String topic, Subscriber subscriber) {
+    public Subscription join(String group, String consumerId, String topic, Subscriber subscriber) {
         return join(group, consumerId, topic, StartPosition.EARLIEST, subscriber);
     }
 

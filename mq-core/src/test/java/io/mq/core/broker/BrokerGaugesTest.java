@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.group.SeekRequest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.delivery.StartPosition;

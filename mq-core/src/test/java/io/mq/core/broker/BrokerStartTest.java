@@ -1,5 +1,8 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.shard.BrokerPlatform;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

@@ -1,5 +1,9 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.publish.Published;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

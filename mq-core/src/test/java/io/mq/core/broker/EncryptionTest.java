@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.topic.Shredded;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -1,5 +1,10 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.shard.ShardDataFixture;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,5 +1,8 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.fetch.MessageFetcher;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;

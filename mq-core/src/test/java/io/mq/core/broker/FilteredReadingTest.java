@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.fetch.Fetched;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,13 +1,13 @@
 package io.mq.core.checkpoint;
 
-import static io.mq.core.broker.ShardDataFixture.NOW;
-import static io.mq.core.broker.ShardDataFixture.SEGMENT_BYTES;
-import static io.mq.core.broker.ShardDataFixture.append;
+import static io.mq.core.broker.shard.ShardDataFixture.NOW;
+import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
+import static io.mq.core.broker.shard.ShardDataFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;

@@ -1,14 +1,14 @@
 package io.mq.core.checkpoint;
 
-import static io.mq.core.broker.ShardDataFixture.NOW;
-import static io.mq.core.broker.ShardDataFixture.SEGMENT_BYTES;
-import static io.mq.core.broker.ShardDataFixture.payloads;
+import static io.mq.core.broker.shard.ShardDataFixture.NOW;
+import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
+import static io.mq.core.broker.shard.ShardDataFixture.payloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.mq.core.broker.RaftJournalSource;
-import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.broker.shard.RaftJournalSource;
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;

@@ -11,7 +11,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Records;
-import io.mq.core.broker.Fetched;
+import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;

@@ -8,7 +8,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.broker.Published;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;

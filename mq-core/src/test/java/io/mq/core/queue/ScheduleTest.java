@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
-import io.mq.core.broker.Published;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;

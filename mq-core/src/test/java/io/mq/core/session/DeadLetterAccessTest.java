@@ -3,7 +3,7 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Record;
-import io.mq.core.broker.PublishRequest;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.error.Reason;
 import java.nio.ByteBuffer;
 import java.time.Duration;

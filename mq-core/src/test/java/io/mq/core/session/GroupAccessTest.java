@@ -3,7 +3,7 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.access.FilterScope;
-import io.mq.core.broker.SeekRequest;
+import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;

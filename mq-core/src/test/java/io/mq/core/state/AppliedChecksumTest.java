@@ -3,7 +3,7 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
-import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;

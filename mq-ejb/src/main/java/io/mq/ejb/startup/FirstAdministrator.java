@@ -10,7 +10,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.ejb.thread.ClusterThreads;
+import io.mq.cluster.thread.ClusterThreads;
 import java.io.IOException;
 import java.io.Reader;
 import java.lang.System.Logger;

@@ -3,8 +3,8 @@ package io.mq.ejb.derby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
-import io.mq.core.broker.RaftJournalSource;
-import io.mq.core.broker.ShardDataFixture;
+import io.mq.core.broker.shard.RaftJournalSource;
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.checkpoint.OutgoingSnapshot;

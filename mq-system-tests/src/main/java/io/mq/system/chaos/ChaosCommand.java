@@ -1,11 +1,13 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.fault.FaultKind;
+
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
-import io.mq.system.cluster.LoopbackNetwork;
-import io.mq.system.cluster.NamespaceNetwork;
-import io.mq.system.cluster.Network;
+import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.NamespaceNetwork;
+import io.mq.testkit.cluster.Network;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

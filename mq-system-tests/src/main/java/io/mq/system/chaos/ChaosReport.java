@@ -1,5 +1,7 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.workload.QueueReport;
+
 import java.util.List;
 
 /**

@@ -1,10 +1,17 @@
 package io.mq.system.chaos;
 
-import io.mq.system.process.ClassArchive;
-import io.mq.system.process.Login;
-import io.mq.system.process.SecuredDirectory;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.system.chaos.log.LogWorkload;
+import io.mq.system.chaos.queue.QueueWorkload;
+import io.mq.system.chaos.workload.Client;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.Workload;
+
+import io.mq.testkit.process.ClassArchive;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

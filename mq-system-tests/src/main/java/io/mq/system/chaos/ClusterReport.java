@@ -1,5 +1,7 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.workload.QueueReport;
+
 /**
  * The result of a chaos run on a cluster.
  *

@@ -1,12 +1,27 @@
 package io.mq.system.chaos;
 
-import io.mq.system.cluster.Cluster;
-import io.mq.system.cluster.Cluster.Feature;
-import io.mq.system.cluster.Network;
-import io.mq.system.cluster.Node;
-import io.mq.system.cluster.StuckException;
-import io.mq.system.process.ClassArchive;
-import io.mq.system.process.ServerOptions;
+import io.mq.system.chaos.fault.Fault;
+import io.mq.system.chaos.fault.FaultGenerator;
+import io.mq.system.chaos.fault.FaultKind;
+import io.mq.system.chaos.fault.Upgrade;
+import io.mq.system.chaos.log.LogWorkload;
+import io.mq.system.chaos.queue.QueueWorkload;
+import io.mq.system.chaos.workload.Client;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.FailoverClients;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.GapClock;
+import io.mq.system.chaos.workload.GroupLedger;
+import io.mq.system.chaos.workload.Probe;
+import io.mq.system.chaos.workload.Workload;
+
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.Cluster.Feature;
+import io.mq.testkit.cluster.Network;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.StuckException;
+import io.mq.testkit.process.ClassArchive;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

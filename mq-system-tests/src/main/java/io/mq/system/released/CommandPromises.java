@@ -1,6 +1,6 @@
 package io.mq.system.released;
 
-import io.mq.system.process.ServerOptions;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -19,7 +19,7 @@ import io.mq.proto.PeekRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.TopicConfig;
 import io.mq.proto.TopicDescription;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

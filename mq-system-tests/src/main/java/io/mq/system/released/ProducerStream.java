@@ -13,7 +13,7 @@ import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
-import io.mq.system.chaos.Calls;
+import io.mq.system.chaos.workload.Calls;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.List;

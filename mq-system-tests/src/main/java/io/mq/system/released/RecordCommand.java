@@ -1,10 +1,10 @@
 package io.mq.system.released;
 
-import io.mq.system.cluster.Cluster;
-import io.mq.system.cluster.LoopbackNetwork;
-import io.mq.system.cluster.Node;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.mq.system.released;
 
 import io.grpc.StatusException;
-import io.mq.system.process.Ports;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Record;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.Fetched;
-import io.mq.core.broker.PublishRequest;
-import io.mq.core.broker.Published;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.RetentionSettings;

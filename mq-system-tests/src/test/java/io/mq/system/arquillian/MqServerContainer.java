@@ -1,7 +1,7 @@
 package io.mq.system.arquillian;
 
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.workload.Findings;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

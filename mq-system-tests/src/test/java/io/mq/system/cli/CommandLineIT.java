@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cli.TestShell;
 import io.mq.cli.shell.PrivateFiles;
-import io.mq.system.process.Login;
-import io.mq.system.process.SecuredDirectory;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

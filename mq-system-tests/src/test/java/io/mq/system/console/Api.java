@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import io.mq.system.process.Login;
+import io.mq.testkit.process.Login;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.openqa.selenium.Keys.ENTER;
 import static org.openqa.selenium.Keys.ESCAPE;
 
-import io.mq.system.process.Login;
+import io.mq.testkit.process.Login;
 import java.io.IOException;
 
 /** The console tests that need a cluster. A test that already runs a cluster calls them. */

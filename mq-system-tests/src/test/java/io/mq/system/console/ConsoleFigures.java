@@ -1,8 +1,8 @@
 package io.mq.system.console;
 
-import io.mq.system.process.Login;
-import io.mq.system.process.ServerOptions;
-import io.mq.system.process.ServerProcess;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

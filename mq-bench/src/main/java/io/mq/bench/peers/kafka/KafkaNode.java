@@ -2,7 +2,7 @@ package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerProcess;
 import io.mq.bench.peers.broker.CleanupStack;
-import io.mq.system.process.Ports;
+import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

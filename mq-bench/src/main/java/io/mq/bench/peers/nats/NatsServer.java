@@ -4,7 +4,7 @@ import io.mq.bench.peers.broker.BrokerProcess;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
-import io.mq.system.process.Ports;
+import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.TopicConfig;
-import io.mq.system.cluster.Node;
+import io.mq.testkit.cluster.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -7,7 +7,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.cluster.Node;
+import io.mq.testkit.cluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

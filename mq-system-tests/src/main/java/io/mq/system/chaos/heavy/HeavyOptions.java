@@ -1,6 +1,6 @@
 package io.mq.system.chaos.heavy;
 
-import io.mq.system.cluster.SmallDisk;
+import io.mq.testkit.cluster.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

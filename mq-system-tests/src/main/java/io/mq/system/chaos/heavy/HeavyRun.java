@@ -1,14 +1,14 @@
 package io.mq.system.chaos.heavy;
 
 import io.mq.system.chaos.heavy.Round.Finding;
-import io.mq.system.cluster.Cluster;
-import io.mq.system.cluster.Cluster.Feature;
-import io.mq.system.cluster.LoopbackNetwork;
-import io.mq.system.cluster.Node;
-import io.mq.system.cluster.SmallDisk;
-import io.mq.system.cluster.StuckException;
-import io.mq.system.process.ClassArchive;
-import io.mq.system.process.ServerOptions;
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.Cluster.Feature;
+import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.SmallDisk;
+import io.mq.testkit.cluster.StuckException;
+import io.mq.testkit.process.ClassArchive;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mq.system.chaos.heavy;
 
-import static io.mq.system.chaos.Calls.millis;
+import static io.mq.system.chaos.workload.Calls.millis;
 
 import com.google.protobuf.ByteString;
 import io.mq.batch.Compression;

@@ -1,6 +1,6 @@
 package io.mq.system.chaos.heavy;
 
-import static io.mq.system.chaos.Calls.millis;
+import static io.mq.system.chaos.workload.Calls.millis;
 
 import com.google.gson.JsonElement;
 import com.google.protobuf.ByteString;

@@ -1,6 +1,6 @@
 package io.mq.system.chaos.heavy;
 
-import io.mq.system.cluster.Node;
+import io.mq.testkit.cluster.Node;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.Record;
 import io.mq.proto.RecordBatch;
-import io.mq.system.chaos.Calls;
+import io.mq.system.chaos.workload.Calls;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;

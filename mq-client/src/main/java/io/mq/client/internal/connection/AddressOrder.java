@@ -1,0 +1,32 @@
+package io.mq.client.internal.connection;
+
+import io.grpc.NameResolver;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The order in which a client tries its servers. This is the configured order, rotated so that unresponsive servers
+ * come last.
+ *
+ * <p>Thread-safe.
+ */
+public final class AddressOrder {
+
+    /** The key under which the channel passes this object to its name resolver. */
+    public static final NameResolver.Args.Key<AddressOrder> KEY = NameResolver.Args.Key.create("mq-address-order");
+
+    private final AtomicInteger skipped = new AtomicInteger();
+
+    /** Moves the first server to the end of the order. */
+    void skipFirst() {
+        skipped.incrementAndGet();
+    }
+
+    public <T> List<T> of(List<T> listed) {
+        List<T> ordered = new ArrayList<>(listed);
+        Collections.rotate(ordered, -(skipped.get() % listed.size()));
+        return ordered;
+    }
+}

@@ -1,0 +1,110 @@
+package io.mq.client.internal.connection;
+
+import io.mq.client.internal.support.DaemonThreads;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallCredentials.MetadataApplier;
+import io.grpc.CallCredentials.RequestInfo;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Adds the {@code authorization} header to calls. The header is a secret, so it is sent only over TLS or to a loopback
+ * address, unless the application allows plain text.
+ *
+ * <p>Thread-safe.
+ */
+public final class AuthCredentials {
+
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Pattern TOKEN = Pattern.compile("[!-~]+");
+
+    private final Supplier<String> header;
+    private final Executor executor;
+
+    private AuthCredentials(Supplier<String> header, Executor executor) {
+        this.header = header;
+        this.executor = executor;
+    }
+
+    /** Creates credentials that send the same header with every call. */
+    public static AuthCredentials as(String header) {
+        return new AuthCredentials(() -> header, Runnable::run);
+    }
+
+    /** Creates credentials that get a new header from the supplier for every call. */
+    public static AuthCredentials asking(Supplier<String> header) {
+        // Use a dedicated thread. All callback threads might be waiting for a stream that needs this header.
+        return new AuthCredentials(header, DaemonThreads.upTo(1, "mq-client-sign-in"));
+    }
+
+    /**
+     * Returns the header value for HTTP Basic authentication.
+     *
+     * @throws IllegalArgumentException if the user name is empty or contains a colon
+     */
+    public static String basic(String user, String password) {
+        if (user.isEmpty() || user.contains(":")) {
+            throw new IllegalArgumentException(
+                    "\"%s\" is not a valid user name: it must not be empty or contain a colon".formatted(user));
+        }
+        byte[] both = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return "Basic " + Base64.getEncoder().encodeToString(both);
+    }
+
+    /**
+     * Returns the header value for a bearer token.
+     *
+     * @throws IllegalArgumentException if the token is malformed. The message does not include the token.
+     */
+    public static String bearer(String token) {
+        if (token == null || !TOKEN.matcher(token).matches()) {
+            throw new IllegalArgumentException("expected a token of visible ASCII characters");
+        }
+        return "Bearer " + token;
+    }
+
+    public CallCredentials credentials(boolean isPlainTextAllowed) {
+        return new CallCredentials() {
+            @Override
+            public void applyRequestMetadata(RequestInfo request, Executor loop, MetadataApplier call) {
+                if (isPlainTextAllowed || isPrivate(request)) {
+                    executor.execute(() -> apply(call));
+                } else {
+                    call.fail(
+                            Status.UNAUTHENTICATED.withDescription(
+                                    "passwords and tokens are not sent to another machine in plain text; call tls() on the client's builder"));
+                }
+            }
+        };
+    }
+
+    private static boolean isPrivate(RequestInfo request) {
+        return request.getSecurityLevel() == SecurityLevel.PRIVACY_AND_INTEGRITY
+                || (request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress server
+                        && !server.isUnresolved()
+                        && server.getAddress().isLoopbackAddress());
+    }
+
+    private void apply(MetadataApplier call) {
+        Metadata headers = new Metadata();
+        try {
+            headers.put(AUTHORIZATION, header.get());
+        } catch (RuntimeException e) {
+            // Fail with a retryable status, because the token provider may be only temporarily unavailable.
+            call.fail(Status.UNAVAILABLE.withDescription("cannot obtain a token").withCause(e));
+            return;
+        }
+        call.apply(headers);
+    }
+}

@@ -1,0 +1,95 @@
+package io.mq.client.internal.connection;
+
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Waiting;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * The resources that a client's producers, consumers and workers share: channels, routing, the event loop and the
+ * callback executors.
+ *
+ * @param any the bootstrap channel, connected to whichever configured server is reachable
+ * @param routes the routes to the leaders of all shards
+ * @param route the route that calls made through this connection use
+ * @param watch discovers the leaders. The first stream starts it; unary calls do not need it, because any server
+ *     forwards them.
+ * @param deadline the timeout for a unary call, and for the first response on a stream
+ */
+public record Connection(
+        ManagedChannel any,
+        Routes routes,
+        Route route,
+        LeaderWatch watch,
+        CallOptions options,
+        ClientLoop loop,
+        Callbacks callbacks,
+        Duration deadline,
+        RandomGenerator random) {
+
+    private static final Duration RECONNECT_FIRST = Duration.ofMillis(50);
+
+    /** The maximum delay between two connection attempts. */
+    private static final Duration RECONNECT_MAX = Duration.ofSeconds(2);
+
+    public ManagedChannel channel() {
+        return route.channel();
+    }
+
+    /** Returns a copy that routes calls to this shard's leader. Must be called on the event loop. */
+    public Connection forShard(int shard) {
+        return new Connection(any, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
+    }
+
+    /**
+     * Returns a copy that routes calls to the coordinator of the named group. Blocks until the event loop has looked up
+     * the route.
+     */
+    public Connection forConsumers(String name) {
+        CompletableFuture<Route> found = new CompletableFuture<>();
+        loop.execute(() -> found.complete(routes.ofConsumers(name)));
+        Route coordinator = Waiting.on(found, deadline, "find the group coordinator");
+        return new Connection(any, routes, coordinator, watch, options, loop, callbacks, deadline, random);
+    }
+
+    boolean isClosed() {
+        return any.isShutdown();
+    }
+
+    /**
+     * Makes the channel connect immediately. The caller has its own backoff, so gRPC's backoff would only add delay.
+     */
+    public void wake() {
+        any.resetConnectBackoff();
+    }
+
+    public CallOptions streamOptions() {
+        return options.withExecutor(loop);
+    }
+
+    /** Returns the options for a unary call, which waits for a connection until its deadline expires. */
+    CallOptions unaryOptions() {
+        return options.withExecutor(loop)
+                .withWaitForReady()
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    public Backoff backoff() {
+        return backoff(random);
+    }
+
+    public static Backoff backoff(RandomGenerator random) {
+        return new Backoff(RECONNECT_FIRST, RECONNECT_MAX, random);
+    }
+
+    /** Stops leader discovery and pending connection attempts to leaders. Must be called on the event loop. */
+    public void close() {
+        watch.close();
+        routes.close();
+    }
+}

@@ -1,0 +1,158 @@
+package io.mq.client.internal.connection;
+
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Times;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.Leader;
+import io.mq.proto.WatchLeaderRequest;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Discovers the shard leaders and follows leader changes, through a {@code WatchLeader} stream to one server. If that
+ * server stops responding, the watch moves to the next configured server.
+ *
+ * <p>Confined to the event loop.
+ */
+public final class LeaderWatch {
+
+    /** A server counts as unresponsive after this many of its announced update intervals pass without a message. */
+    private static final int SILENCE_FACTOR = 3;
+
+    /**
+     * The status codes with which a server declines to report the leaders. The watch does not retry, because the server
+     * still forwards calls.
+     */
+    private static final Set<Code> NOT_TOLD = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
+
+    private final ManagedChannel any;
+    private final CallOptions options;
+    private final ClientLoop loop;
+    private final Backoff backoff;
+    private final AddressOrder order;
+    private final Routes routes;
+
+    /** The current call, or null if there is none. */
+    private Watching present;
+
+    private ClientLoop.Timer timer = () -> {};
+    private boolean hasStarted;
+
+    /**
+     * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #signedIn} is
+     * called.
+     */
+    private boolean isRefused;
+
+    private boolean isClosed;
+
+    public LeaderWatch(
+            ManagedChannel any,
+            CallOptions options,
+            ClientLoop loop,
+            Backoff backoff,
+            AddressOrder order,
+            Routes routes) {
+        this.any = any;
+        this.options = options;
+        this.loop = loop;
+        this.backoff = backoff;
+        this.order = order;
+        this.routes = routes;
+    }
+
+    /** Starts the watch, unless it has already been started. */
+    public void start() {
+        if (!hasStarted) {
+            hasStarted = true;
+            call();
+        }
+    }
+
+    /**
+     * Called when the server has accepted another stream. Restarts a rejected watch, because the credentials may be
+     * valid now.
+     */
+    public void signedIn() {
+        if (isRefused) {
+            isRefused = false;
+            call();
+        }
+    }
+
+    private void call() {
+        if (!isClosed) {
+            present = new Watching();
+            present.start();
+        }
+    }
+
+    private void silent() {
+        Watching old = present;
+        present = null;
+        old.call.cancel("the server stopped sending heartbeats", null);
+        order.skipFirst();
+        routes.leaveAny();
+        call();
+    }
+
+    void close() {
+        isClosed = true;
+        timer.cancel();
+        if (present != null) {
+            present.call.cancel("the client is closed", null);
+        }
+    }
+
+    private final class Watching extends ClientCall.Listener<Leader> {
+
+        private final ClientCall<WatchLeaderRequest, Leader> call =
+                any.newCall(AdminServiceGrpc.getWatchLeaderMethod(), options);
+
+        private boolean wasTold;
+
+        void start() {
+            call.start(this, new Metadata());
+            call.request(1);
+            call.sendMessage(WatchLeaderRequest.getDefaultInstance());
+            call.halfClose();
+        }
+
+        @Override
+        public void onMessage(Leader leader) {
+            if (this != present) {
+                return;
+            }
+            wasTold = true;
+            timer.cancel();
+            backoff.reset();
+            Duration nextWithin = Times.of(leader.getNextWithin());
+            if (!nextWithin.isZero()) {
+                timer = loop.after(nextWithin.multipliedBy(SILENCE_FACTOR), LeaderWatch.this::silent);
+            }
+            routes.learn(leader);
+            call.request(1);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            if (this != present) {
+                return;
+            }
+            timer.cancel();
+            present = null;
+            routes.known();
+            isRefused = !wasTold && status.getCode() == Code.UNAUTHENTICATED;
+            if (!isClosed && (wasTold || !NOT_TOLD.contains(status.getCode()))) {
+                timer = loop.after(backoff.next(), LeaderWatch.this::call);
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.mq.client.internal.connection;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Chooses the channel for calls to one leader. Calls go directly to the leader once it is known and connected. Until
+ * then they use the bootstrap channel, whose server forwards them.
+ *
+ * <p>Confined to the event loop, except for {@link #channel}.
+ */
+public final class Route {
+
+    /**
+     * How long a new stream waits for a direct connection to the leader. A short wait is cheaper than opening the
+     * stream twice.
+     */
+    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
+
+    /** How long to wait before retrying a leader address that was unreachable. */
+    private static final Duration UNREACHABLE = Duration.ofSeconds(30);
+
+    private final ManagedChannel any;
+    private final Channels channels;
+    private final ClientLoop loop;
+
+    private final Set<RouteListener> routeListeners = new LinkedHashSet<>();
+
+    /** For each unreachable address, the {@link System#nanoTime} at which it may be tried again. */
+    private final Map<String, Long> unreachable = new HashMap<>();
+
+    /** The tasks that wait for the first choice of a channel. Null once a channel has been chosen. */
+    private List<Runnable> waiting = new ArrayList<>();
+
+    /**
+     * The leader's address. Null until the leader is known, and empty if the bootstrap channel's server is the leader.
+     */
+    private String leader;
+
+    /** The direct channel to the leader, which may still be connecting. Null if there is none. */
+    private ManagedChannel direct;
+
+    private volatile ManagedChannel present;
+
+    /** A long-lived stream that is notified when the route changes, so that it can follow the leader. */
+    @FunctionalInterface
+    public interface RouteListener {
+
+        /**
+         * Moves the stream to the route's current {@link #channel}, unless it already uses that channel.
+         *
+         * @param silent a channel whose server is unresponsive, or null. A stream on that channel must always
+         *     reconnect.
+         */
+        void reroute(ManagedChannel silent);
+    }
+
+    /**
+     * Creates a route whose leader is not known yet.
+     *
+     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     */
+    Route(ManagedChannel any, Channels channels, ClientLoop loop) {
+        this.any = any;
+        this.channels = channels;
+        this.loop = loop;
+        this.present = any;
+    }
+
+    /** Returns the channel for new calls. Thread-safe. */
+    ManagedChannel channel() {
+        return present;
+    }
+
+    public void add(RouteListener routeListener) {
+        routeListeners.add(routeListener);
+    }
+
+    public void remove(RouteListener routeListener) {
+        routeListeners.remove(routeListener);
+    }
+
+    /** Runs the task once a channel has been chosen, or after {@link #FIRST_WAIT} at the latest. */
+    public void whenKnown(Runnable task) {
+        if (waiting == null) {
+            task.run();
+            return;
+        }
+        waiting.add(task);
+        if (waiting.size() == 1) {
+            ClientLoop.Timer unused = loop.after(FIRST_WAIT, this::known);
+        }
+    }
+
+    /** Accepts the current channel as the best available one, and runs the tasks that were waiting for a choice. */
+    void known() {
+        if (waiting != null) {
+            List<Runnable> tasks = waiting;
+            waiting = null;
+            tasks.forEach(Runnable::run);
+        }
+    }
+
+    /**
+     * Updates the leader, and starts connecting to it if necessary.
+     *
+     * @param address the leader's address, or an empty string if the bootstrap channel's server is the leader
+     */
+    void leaderIs(String address) {
+        boolean isNew = !address.equals(leader);
+        if (isNew) {
+            if (direct != null) {
+                // Streams to the old leader stay open until a channel to the new leader has been chosen.
+                channels.giveBack(leader, drop());
+            }
+            leader = address;
+        }
+        if (!address.isEmpty() && direct == null && !isUnreachable(address)) {
+            direct = channels.open(address);
+            watch(direct, direct.getState(true));
+        } else if (isNew) {
+            use(any);
+        }
+    }
+
+    private boolean isUnreachable(String address) {
+        Long until = unreachable.get(address);
+        return until != null && System.nanoTime() - until < 0;
+    }
+
+    private void watch(ManagedChannel channel, ConnectivityState state) {
+        if (channel != direct) {
+            return;
+        }
+        switch (state) {
+            case READY -> use(channel);
+            // SHUTDOWN means that another route has closed this shared channel as broken.
+            case TRANSIENT_FAILURE, SHUTDOWN -> {
+                if (present != channel) {
+                    unreachable.put(leader, System.nanoTime() + UNREACHABLE.toNanos());
+                }
+                channels.broken(leader, drop());
+                use(any);
+                return;
+            }
+            case IDLE -> {
+                if (present == channel) {
+                    // The server has closed the connection, which also ended its streams.
+                    channels.giveBack(leader, drop());
+                    return;
+                }
+            }
+            case CONNECTING -> {}
+        }
+        channel.notifyWhenStateChanged(state, () -> loop.execute(() -> watch(channel, channel.getState(true))));
+    }
+
+    private void use(ManagedChannel channel) {
+        present = channel;
+        known();
+        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(null));
+    }
+
+    /** Restarts the streams that use the bootstrap channel, because its server has stopped responding. */
+    void leaveAny() {
+        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(any));
+    }
+
+    /** Switches new calls back to the bootstrap channel, and returns the direct channel that was in use. */
+    private ManagedChannel drop() {
+        ManagedChannel old = direct;
+        direct = null;
+        present = any;
+        return old;
+    }
+
+    /** Releases a direct channel that is still connecting. Open streams are closed by their owners. */
+    void close() {
+        if (direct != null && direct != present) {
+            channels.giveBack(leader, drop());
+        }
+    }
+}

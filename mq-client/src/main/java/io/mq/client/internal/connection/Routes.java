@@ -1,0 +1,140 @@
+package io.mq.client.internal.connection;
+
+import io.grpc.ManagedChannel;
+import io.mq.batch.Partitioner;
+import io.mq.proto.Leader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Holds a {@link Route} to each shard's leader and to each group coordinator. Calls that do not belong to a shard use
+ * the route of shard 0.
+ *
+ * <p>Confined to the event loop, except for {@link #first}.
+ */
+public final class Routes {
+
+    private final ManagedChannel any;
+    private final Channels channels;
+    private final ClientLoop loop;
+    private final Route first;
+
+    /** The routes to the shard leaders, indexed by shard. */
+    private final List<Route> all = new ArrayList<>();
+
+    /**
+     * The routes to the group coordinators, by group name. A consumer without a group uses the name of its first topic.
+     */
+    private final Map<String, Route> coordinators = new HashMap<>();
+
+    /** The latest leader update from a server, or null before the first update. */
+    private Leader latest;
+
+    private boolean isKnown;
+
+    /**
+     * Creates the routes, initially only for shard 0.
+     *
+     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     */
+    public Routes(ManagedChannel any, Channels channels, ClientLoop loop) {
+        this.any = any;
+        this.channels = channels;
+        this.loop = loop;
+        this.first = new Route(any, channels, loop);
+        all.add(first);
+    }
+
+    /** Returns the route to the leader of shard 0. Thread-safe. */
+    public Route first() {
+        return first;
+    }
+
+    Route of(int shard) {
+        while (all.size() <= shard) {
+            Route route = new Route(any, channels, loop);
+            all.add(route);
+            begin(route, all.size() - 1);
+        }
+        return all.get(shard);
+    }
+
+    /**
+     * Returns the route to a consumer's group coordinator.
+     *
+     * @param name the group's name, or the consumer's first topic if it has no group
+     */
+    Route ofConsumers(String name) {
+        return coordinators.computeIfAbsent(name, coordinator -> {
+            Route route = new Route(any, channels, loop);
+            begin(route, coordinatorShardOf(coordinator));
+            return route;
+        });
+    }
+
+    private void begin(Route route, int shard) {
+        if (latest != null) {
+            tell(route, shard);
+        } else if (isKnown) {
+            route.known();
+        }
+    }
+
+    /** Returns the shard whose leader coordinates the named group; see {@link Leader#getSpreadsReaders}. */
+    private int coordinatorShardOf(String name) {
+        return spreadsReaders() ? Partitioner.coordinatorShardOf(name, 1 + latest.getOthersCount()) : 0;
+    }
+
+    /** Returns whether consumers should read each partition directly from the leader of its shard. */
+    public boolean spreadsReaders() {
+        return latest != null && latest.getSpreadsReaders();
+    }
+
+    void learn(Leader leader) {
+        latest = leader;
+        for (int shard = 0; shard < all.size(); shard++) {
+            tell(all.get(shard), shard);
+        }
+        coordinators.forEach((name, route) -> tell(route, coordinatorShardOf(name)));
+    }
+
+    /**
+     * Updates the route with its shard's leader. Uses the leader of shard 0 if the latest update does not list the
+     * shard.
+     */
+    private void tell(Route route, int shard) {
+        boolean isToldOf = shard > 0 && shard <= latest.getOthersCount();
+        String nodeId = isToldOf ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
+        String address = isToldOf ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();
+        if (nodeId.isEmpty()) {
+            // No leader is known. The previous leader may still be leading, so keep the streams where they are.
+            route.known();
+        } else {
+            route.leaderIs(address);
+        }
+    }
+
+    /** Stops all routes from waiting for a leader update, because none is expected soon. */
+    void known() {
+        isKnown = true;
+        everyRoute().forEach(Route::known);
+    }
+
+    /** Reconnects the bootstrap channel and restarts its streams, because its server has stopped responding. */
+    void leaveAny() {
+        any.enterIdle();
+        everyRoute().forEach(Route::leaveAny);
+    }
+
+    /** Releases the direct channels that are still connecting. Open streams are closed by their owners. */
+    void close() {
+        everyRoute().forEach(Route::close);
+    }
+
+    private List<Route> everyRoute() {
+        return Stream.concat(all.stream(), coordinators.values().stream()).toList();
+    }
+}

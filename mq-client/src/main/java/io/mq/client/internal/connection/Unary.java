@@ -1,0 +1,47 @@
+package io.mq.client.internal.connection;
+
+import io.mq.client.internal.support.Errors;
+
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes unary gRPC calls with the client's deadline. */
+public final class Unary {
+
+    private Unary() {}
+
+    /**
+     * Starts a call. The returned future completes on a callback thread, with the response or an {@code MqException}.
+     */
+    public static <Q, A> CompletableFuture<A> call(Connection connection, MethodDescriptor<Q, A> method, Q request) {
+        if (connection.isClosed()) {
+            // Fail immediately. The event loop has stopped, so the call would never complete.
+            return CompletableFuture.failedFuture(Errors.closed("the client"));
+        }
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        connection.wake();
+        ClientCall<Q, A> call = connection.channel().newCall(method, connection.unaryOptions());
+        ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
+            private A value;
+
+            @Override
+            public void onNext(A received) {
+                value = received;
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                answer.complete(value);
+            }
+        });
+        return connection.callbacks().expose(answer);
+    }
+}

@@ -1,0 +1,281 @@
+package io.mq.client.internal.consumer;
+
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+
+import io.mq.client.internal.consumer.AssignmentEvent.Change;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * Tracks the partitions that are assigned to a consumer, including those of a lost stream, and queues the events for
+ * the {@code RebalanceListener}.
+ *
+ * <p>Thread-safe, except for the methods that require the caller to hold the lock.
+ */
+public final class Assignments {
+
+    private final ConsumerConfig config;
+    private final ConsumerLock lock;
+    private final ReadyPartitions readyQueue;
+
+    private final Map<TopicPartition, AssignedPartition> assigned = new HashMap<>();
+
+    /**
+     * The partitions of a lost stream. They stay here until the server assigns them again or they are declared lost.
+     */
+    private final Map<TopicPartition, AssignedPartition> suspended = new HashMap<>();
+
+    private final Queue<AssignmentEvent> events = new ArrayDeque<>();
+
+    private MqException closed;
+
+    public Assignments(ConsumerConfig config, ConsumerLock lock, ReadyPartitions readyQueue) {
+        this.config = config;
+        this.lock = lock;
+        this.readyQueue = readyQueue;
+    }
+
+    // ---- events from the server
+
+    /**
+     * Records that the server has assigned a partition to this consumer.
+     *
+     * @param credit the credit counter of the stream on which the partition's messages will arrive
+     * @return true if this continues the assignment from a lost stream, in which case the caller resends the pending
+     *     commits
+     */
+    boolean assign(TopicPartition name, long generation, long offset, CreditTracker credit) {
+        boolean[] continued = new boolean[1];
+        lock.change(() -> {
+            AssignedPartition before = suspended.remove(name);
+            continued[0] = before != null && (config.group().isEmpty() || before.isContinuedBy(generation, offset));
+            AssignedPartition present;
+            if (continued[0]) {
+                present = before;
+                before.resume(generation, offset);
+            } else {
+                present = assignAnew(name, generation, offset);
+                if (before != null) {
+                    events.add(new AssignmentEvent(Change.LOST, before));
+                }
+                if (!present.announced) {
+                    events.add(new AssignmentEvent(Change.ASSIGNED, present));
+                }
+            }
+            present.credit = credit;
+            assigned.put(name, present);
+            readyQueue.enter(present);
+        });
+        return continued[0];
+    }
+
+    private AssignedPartition assignAnew(TopicPartition name, long generation, long offset) {
+        AssignedPartition present = assigned.get(name);
+        if (present == null || present.revoked) {
+            return new AssignedPartition(name, generation, offset);
+        }
+        // A seek moved the group's offset. This consumer keeps the partition, so the rebalance listener gets no event.
+        AssignedPartition moved = move(present, offset);
+        moved.generation = generation;
+        return moved;
+    }
+
+    void revoke(TopicPartition name, long generation) {
+        lock.change(() -> {
+            AssignedPartition partition = assigned.get(name);
+            if (partition != null && partition.generation == generation && !partition.revoked) {
+                partition.revoked = true;
+                partition.credit.takeInVain(partition);
+                events.add(new AssignmentEvent(Change.REVOKED, partition));
+            }
+        });
+    }
+
+    /** Suspends all partitions after the stream was lost. Their positions are kept in case they are assigned again. */
+    void suspend() {
+        lock.change(() -> {
+            for (AssignedPartition partition : assigned.values()) {
+                partition.dropReceived();
+                partition.hasHole = false;
+                if (!partition.revoked) {
+                    suspended.put(partition.partition, partition);
+                }
+            }
+            assigned.clear();
+        });
+    }
+
+    /**
+     * Suspends one partition while its stream stays open. The partition's position is kept in case it is assigned
+     * again.
+     */
+    void suspend(TopicPartition name) {
+        lock.change(() -> reading(name).ifPresent(partition -> {
+            partition.credit.takeInVain(partition);
+            partition.hasHole = false;
+            suspended.put(name, assigned.remove(name));
+        }));
+    }
+
+    /** Declares all suspended partitions lost, because the server did not assign them again, and returns them. */
+    List<AssignedPartition> giveUpSuspended() {
+        List<AssignedPartition> lost = new ArrayList<>();
+        if (lock.get(suspended::isEmpty)) {
+            return lost;
+        }
+        lock.change(() -> {
+            lost.addAll(suspended.values());
+            lost.forEach(partition -> events.add(new AssignmentEvent(Change.LOST, partition)));
+            suspended.clear();
+        });
+        return lost;
+    }
+
+    // ---- events for the application
+
+    public AssignmentEvent pollEvent() {
+        return lock.get(events::poll);
+    }
+
+    /** Records that the rebalance listener has been notified of the assignment, so message delivery can start. */
+    void announce(AssignedPartition partition) {
+        lock.change(() -> {
+            partition.announced = true;
+            readyQueue.enter(partition);
+        });
+    }
+
+    /** Sets a callback that runs outside the lock whenever new events or messages may be available. */
+    void onChange(Runnable listener) {
+        lock.onChange(listener);
+    }
+
+    /** Waits until an event or a message is available, or the consumer is closed. Returns the remaining nanoseconds. */
+    public long awaitChange(long nanos) throws InterruptedException {
+        return lock.await(() -> closed != null || !events.isEmpty() || !readyQueue.isEmpty(), nanos);
+    }
+
+    void close(MqException why) {
+        lock.change(() -> closed = closed == null ? why : closed);
+    }
+
+    /**
+     * Checks that the consumer is still usable.
+     *
+     * @throws MqException if the consumer is closed or has failed
+     */
+    public void requireOpen() {
+        MqException why = lock.get(() -> closed);
+        if (why != null) {
+            throw why;
+        }
+    }
+
+    // ---- the application's progress
+
+    /** Marks all messages that were delivered to the application as processed. */
+    public void settle() {
+        lock.run(() -> all().forEach(partition -> partition.processed = partition.position));
+    }
+
+    /**
+     * Marks the partition's messages below {@code nextOffset} as processed.
+     *
+     * @return whether delivery may continue, which is false if the assignment was revoked or replaced
+     */
+    boolean processed(AssignedPartition partition, long nextOffset) {
+        return lock.get(() -> {
+            partition.processed = nextOffset;
+            return !partition.revoked && isKnown(partition);
+        });
+    }
+
+    /** Removes a partition that the consumer has released. */
+    void forget(AssignedPartition partition) {
+        lock.run(() -> assigned.remove(partition.partition, partition));
+    }
+
+    /**
+     * Pauses or resumes a partition.
+     *
+     * @return true if the partition was resumed and its dropped batches must be fetched again
+     */
+    public boolean setPaused(TopicPartition name, boolean paused) {
+        boolean[] hole = new boolean[1];
+        lock.change(() -> find(name).ifPresent(partition -> {
+            partition.paused = paused;
+            hole[0] = !paused && partition.hasHole;
+            readyQueue.enter(partition);
+        }));
+        return hole[0];
+    }
+
+    // ---- seeks
+
+    /**
+     * Moves a partition to the offset of a completed seek, and discards the batches received before the seek.
+     *
+     * @param before the assignment at the time when the seek was requested
+     * @return true if the server has not yet started sending from the new offset
+     */
+    public boolean leave(AssignedPartition before, long offset) {
+        return lock.get(() -> {
+            if (assigned.get(before.partition) != before || before.revoked) {
+                return false;
+            }
+            AssignedPartition moved = move(before, offset);
+            moved.expected = before.expected;
+            moved.soughtAway = true;
+            return true;
+        });
+    }
+
+    public boolean isSoughtAway(TopicPartition name) {
+        return lock.get(() -> find(name).map(partition -> partition.soughtAway).orElse(false));
+    }
+
+    /** Replaces the assignment with a copy that starts at {@code offset}. The caller must hold the lock. */
+    AssignedPartition move(AssignedPartition partition, long offset) {
+        partition.credit.takeInVain(partition);
+        AssignedPartition moved = partition.movedTo(offset);
+        assigned.put(partition.partition, moved);
+        return moved;
+    }
+
+    // ---- lookups
+
+    /** Returns the partition's assignment on the open stream, or null. The caller must hold the lock. */
+    AssignedPartition assigned(TopicPartition name) {
+        return assigned.get(name);
+    }
+
+    /** Returns whether this assignment has been neither replaced nor removed. The caller must hold the lock. */
+    boolean isKnown(AssignedPartition partition) {
+        return assigned.get(partition.partition) == partition || suspended.get(partition.partition) == partition;
+    }
+
+    /** Returns the partition's assignment, unless it is suspended or revoked. */
+    Optional<AssignedPartition> reading(TopicPartition name) {
+        return lock.get(() -> Optional.ofNullable(assigned.get(name)).filter(partition -> !partition.revoked));
+    }
+
+    public Optional<AssignedPartition> find(TopicPartition name) {
+        return lock.get(
+                () -> Optional.ofNullable(assigned.get(name)).or(() -> Optional.ofNullable(suspended.get(name))));
+    }
+
+    public List<AssignedPartition> all() {
+        return lock.get(() -> {
+            List<AssignedPartition> all = new ArrayList<>(assigned.values());
+            all.addAll(suspended.values());
+            return all;
+        });
+    }
+}

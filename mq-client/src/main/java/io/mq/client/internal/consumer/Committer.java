@@ -1,0 +1,191 @@
+package io.mq.client.internal.consumer;
+
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
+import io.mq.client.internal.support.Errors;
+
+import io.mq.client.internal.consumer.Commits.Pending;
+import io.mq.proto.Committed;
+import io.mq.proto.ConsumeCommit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends a consumer's offset commits. If a stream is lost before the response arrives, the commit is resent on the next
+ * stream.
+ *
+ * <p>Confined to the event loop.
+ */
+public final class Committer {
+
+    /** Finds the stream on which a partition's commits are sent. */
+    interface Streams {
+
+        /** Returns the open stream for the partition's commits, or null if there is none. */
+        ConsumeCall of(TopicPartition partition);
+
+        /** Returns whether the partition has an open stream, or will get one under its current generation. */
+        boolean takeCommitsOf(TopicPartition partition);
+    }
+
+    private final ConsumerConfig config;
+    private final Connection connection;
+    private final ConsumerLock lock;
+    private final Assignments assignments;
+    private final Runnable settled;
+    private final Commits commits = new Commits();
+
+    private final Streams streams;
+
+    private ClientLoop.Timer autoCommit = () -> {};
+    private MqException closed;
+
+    /**
+     * Creates a committer.
+     *
+     * @param settled runs whenever a commit succeeds, fails or times out
+     */
+    Committer(
+            ConsumerConfig config,
+            Connection connection,
+            ConsumerLock lock,
+            Assignments assignments,
+            Streams streams,
+            Runnable settled) {
+        this.config = config;
+        this.connection = connection;
+        this.lock = lock;
+        this.assignments = assignments;
+        this.streams = streams;
+        this.settled = settled;
+    }
+
+    void start() {
+        config.autoCommit()
+                .ifPresent(interval -> autoCommit = connection.loop().every(interval, this::commitProcessed));
+    }
+
+    /**
+     * Commits an offset for the partition.
+     *
+     * @return the group's committed offset, which may be higher than {@code offset}
+     */
+    public CompletableFuture<Long> commit(AssignedPartition partition, long offset) {
+        CompletableFuture<Long> outcome = new CompletableFuture<>();
+        if (closed != null) {
+            outcome.completeExceptionally(closed);
+            return outcome;
+        }
+        Pending commit = new Pending(partition.partition, partition.generation, offset, outcome);
+        lock.run(() -> partition.commitAsked = Math.max(partition.commitAsked, offset));
+        commits.add(commit);
+        send(commit);
+        ClientLoop.Timer timeout = connection.loop().after(connection.deadline(), () -> {
+            if (commits.remove(commit)) {
+                fail(commit, Errors.outcomeUnknown(connection.deadline()));
+                settled.run();
+            }
+        });
+        return outcome.whenComplete((done, failure) -> connection.loop().execute(timeout::cancel));
+    }
+
+    private void send(Pending commit) {
+        ConsumeCall stream = streams.of(commit.partition);
+        if (stream != null) {
+            commit.sentOn = stream;
+            stream.send(ConsumeCommit.newBuilder()
+                    .setTopic(commit.partition.topic())
+                    .setPartition(commit.partition.partition())
+                    .setOffset(commit.offset)
+                    .setGeneration(commit.generation)
+                    .build());
+        }
+    }
+
+    /** Commits the offsets that the application has processed since the last commit. */
+    public void commitProcessed() {
+        assignments.all().forEach(this::commitProcessed);
+    }
+
+    void commitProcessed(AssignedPartition partition) {
+        long due = lock.get(() -> partition.processed > partition.commitAsked ? partition.processed : -1);
+        if (due >= 0 && streams.takeCommitsOf(partition.partition)) {
+            // A failure can be ignored, because the next commit covers the same messages.
+            CompletableFuture<Long> unused = commit(partition, due);
+        }
+    }
+
+    // ---- events from the server
+
+    void answered(Committed answer) {
+        Pending commit = commits.answered(answer);
+        if (commit == null) {
+            return;
+        }
+        if (answer.hasFailed()) {
+            fail(commit, Errors.of(answer.getFailed()));
+        } else {
+            succeed(commit, answer.getCommittedOffset());
+        }
+        settled.run();
+    }
+
+    /** Resends the pending commits after the partition was assigned again under a new generation. */
+    void continued(TopicPartition partition, long generation) {
+        commits.continued(partition, generation, streams.of(partition)).forEach(this::send);
+    }
+
+    /** Resends the pending commits after the partition got a new stream under the same generation. */
+    void sendAgain(TopicPartition partition) {
+        commits.notSentOn(partition, streams.of(partition)).forEach(this::send);
+    }
+
+    /** Fails the commits from earlier streams, because this consumer has lost the partition. */
+    void lost(TopicPartition partition) {
+        failAll(commits.removeLost(partition, streams.of(partition)), Errors.partitionLost(partition));
+        settled.run();
+    }
+
+    // ---- outcomes
+
+    private void succeed(Pending commit, long committed) {
+        lock.run(() -> assignments
+                .find(commit.partition)
+                .filter(partition -> partition.generation == commit.generation)
+                .ifPresent(partition -> partition.committed = Math.max(partition.committed, committed)));
+        commit.outcome.complete(committed);
+    }
+
+    private void failAll(List<Pending> all, MqException why) {
+        all.forEach(commit -> fail(commit, why));
+    }
+
+    private void fail(Pending commit, MqException why) {
+        lock.run(() -> assignments
+                .find(commit.partition)
+                .filter(partition -> !why.isOutcomeUnknown())
+                .ifPresent(partition -> partition.commitAsked = partition.committed));
+        commit.outcome.completeExceptionally(why);
+    }
+
+    // ---- pending commits
+
+    boolean isIdle() {
+        return commits.isEmpty();
+    }
+
+    boolean hasPending(AssignedPartition partition) {
+        return commits.hasAnyOf(partition);
+    }
+
+    /** Stops committing, and fails all pending commits. */
+    void close(MqException why) {
+        closed = why;
+        autoCommit.cancel();
+        failAll(commits.drain(), why);
+    }
+}

@@ -1,0 +1,406 @@
+package io.mq.client.internal.consumer;
+
+import io.mq.client.Consumer;
+import io.mq.client.ConsumerConfig;
+import io.mq.client.MqException;
+import io.mq.client.StartFrom;
+import io.mq.client.TopicPartition;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
+import io.mq.client.internal.stream.ConsumeMethod;
+import io.mq.client.internal.stream.HeartbeatMonitor;
+import io.mq.client.internal.stream.ReconnectingStream;
+import io.mq.client.internal.support.Reasons;
+
+import io.mq.client.internal.stream.ConsumeMethod.Event;
+import io.mq.proto.Assigned;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeReady;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Revoked;
+import io.mq.proto.StartPosition;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The client side of the consume protocol for one consumer, across reconnects. In a cluster with several shards, this
+ * session's stream carries only group membership and assignments, and the messages arrive through {@link ShardStreams}.
+ *
+ * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
+ */
+public final class ConsumeSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall>, Committer.Streams {
+
+    private static final Logger LOG = System.getLogger(Consumer.class.getName());
+
+    /** How long progress is collected before it is reported to the group coordinator. */
+    private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
+
+    private final ConsumerConfig config;
+    private final Connection connection;
+    private final Assignments assignments;
+    private final ReceiveBuffer buffer;
+    private final CreditTracker credit;
+    private final Committer committer;
+    private final ReconnectingStream<ConsumeCall> stream;
+    private final HeartbeatMonitor silence;
+    private final ShardStreams shardStreams;
+
+    /** The partitions whose progress has not been reported to the group coordinator yet. */
+    private final Set<TopicPartition> untold = new HashSet<>();
+
+    /** The revoked partitions that will be released as soon as their pending commits have completed. */
+    private final Set<AssignedPartition> toRelease = new HashSet<>();
+
+    /** Completes when the last pending commit has completed during close. Null until {@link #settle} is called. */
+    private CompletableFuture<Void> ending;
+
+    private Optional<String> consumerId;
+
+    /**
+     * Whether this consumer has no group and has reconnected. Its stream then starts every partition at the lowest
+     * position of any partition.
+     */
+    private boolean wentOnAlone;
+
+    /** Whether messages arrive on per-shard streams. Once true, this never becomes false again. */
+    private boolean hasShardStreams;
+
+    public ConsumeSession(
+            ConsumerConfig config,
+            Connection connection,
+            ConsumerLock lock,
+            Assignments assignments,
+            ReceiveBuffer buffer) {
+        this.config = config;
+        this.connection = connection;
+        this.assignments = assignments;
+        this.buffer = buffer;
+        this.credit = new CreditTracker(config, lock, 1);
+        this.committer = new Committer(config, connection, lock, assignments, this, this::settled);
+        this.stream = new ReconnectingStream<>(connection, this);
+        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.shardStreams = new ShardStreams(config, connection, new ShardStreams.Parts(this, lock, assignments, buffer));
+        this.consumerId = config.consumerId();
+    }
+
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
+    public CompletableFuture<Void> start() {
+        connection.loop().execute(() -> {
+            committer.start();
+            stream.start();
+        });
+        return stream.firstOutcome();
+    }
+
+    public Committer committer() {
+        return committer;
+    }
+
+    // ---- streams
+
+    @Override
+    public ConsumeCall create() {
+        hasShardStreams |= connection.routes().spreadsReaders();
+        return ConsumeCall.create(connection, hasShardStreams ? ConsumeMethod.JOIN : ConsumeMethod.DESCRIPTOR, this);
+    }
+
+    @Override
+    public void start(ConsumeCall call) {
+        ConsumeInit.Builder init = ConsumeInit.newBuilder()
+                .addAllTopics(config.topics())
+                .setConsumerGroup(config.group().orElse(""))
+                .setConsumerId(consumerId.orElse(""))
+                .setStart(startPosition());
+        shardStreams.rejoin().ifPresent(init::setRejoin);
+        call.start(init.build());
+        if (!hasShardStreams) {
+            call.send(credit.begin(List.of()));
+        }
+    }
+
+    @Override
+    public ConsumeCall of(TopicPartition partition) {
+        if (hasShardStreams) {
+            return shardStreams.of(partition).map(ShardStream::openCall).orElse(null);
+        }
+        return stream.isOpen() ? stream.present() : null;
+    }
+
+    @Override
+    public boolean takeCommitsOf(TopicPartition partition) {
+        return hasShardStreams ? shardStreams.of(partition).isPresent() : stream.isOpen();
+    }
+
+    /**
+     * Returns the start position for a new stream. A consumer without a group has no committed offsets, so it resumes
+     * from its own positions.
+     */
+    private StartPosition startPosition() {
+        OptionalLong lowest = config.group().isPresent()
+                ? OptionalLong.empty()
+                : assignments.all().stream()
+                        .mapToLong(partition -> partition.position)
+                        .min();
+        wentOnAlone = lowest.isPresent();
+        if (wentOnAlone && hasShardStreams) {
+            // Per-shard streams request their own offsets, so this position applies only to newly added partitions.
+            return StartFrom.earliest().toProto();
+        }
+        return lowest.isPresent()
+                ? StartPosition.newBuilder().setOffset(lowest.getAsLong()).build()
+                : config.start().toProto();
+    }
+
+    @Override
+    public void received(ConsumeCall from, Event event) {
+        if (from != stream.present()) {
+            return;
+        }
+        silence.heard();
+        if (event.batches() != null) {
+            buffer.receive(event.batches(), credit);
+            giveCredit();
+            return;
+        }
+        ConsumeResponse response = event.response();
+        switch (response.getResponseCase()) {
+            case READY -> stream.opened(() -> opened(response.getReady()));
+            case ASSIGNED -> assigned(response.getAssigned());
+            case REVOKED -> revoked(response.getRevoked());
+            case COMMITTED -> committer.answered(response.getCommitted());
+            case HEARTBEAT -> heartbeat();
+            // BATCHES never reaches this switch, because batches are kept as raw bytes. Unknown responses are ignored.
+            case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
+        }
+    }
+
+    private void opened(ConsumeReady ready) {
+        silence.start(ready);
+        consumerId = config.group().map(group -> ready.getConsumerId());
+        if (hasShardStreams) {
+            shardStreams.joined(ready);
+        }
+    }
+
+    @Override
+    public void ended(ConsumeCall from, MqException why) {
+        if (from != stream.present()) {
+            return;
+        }
+        if (stream.isWorthAnotherCall(why) || mayHaveFencedItself(why)) {
+            stream.lost(why);
+        } else {
+            shutDown(why);
+        }
+    }
+
+    /**
+     * Returns whether a fencing error may have been caused by this consumer's own abandoned call. If the server
+     * generated the consumer id, no other consumer can be the cause.
+     */
+    private boolean mayHaveFencedItself(MqException why) {
+        return why.reason().equals(Reasons.MEMBER_FENCED)
+                && (config.consumerId().isEmpty() || stream.tryBlameStray());
+    }
+
+    /** Replaces the stream with a new one, which starts at the committed offsets. */
+    public void restart(String why) {
+        if (hasShardStreams) {
+            suspend();
+        }
+        stream.restart(why);
+    }
+
+    /** Fetches dropped batches again. */
+    public void fillHoles(String why) {
+        if (hasShardStreams) {
+            shardStreams.fillHoles();
+        } else {
+            restart(why);
+        }
+    }
+
+    @Override
+    public void interrupted() {
+        silence.stop();
+        if (!hasShardStreams) {
+            suspend();
+        }
+    }
+
+    /**
+     * A {@code Join} call is not worth rerouting. It carries no messages, and ending it would make the group
+     * coordinator reassign the partitions.
+     */
+    @Override
+    public boolean mindsDetours() {
+        return !hasShardStreams;
+    }
+
+    private void suspend() {
+        shardStreams.closeAll();
+        toRelease.clear();
+        assignments.suspend();
+    }
+
+    /**
+     * Schedules a progress report after a per-shard stream has received messages. The group coordinator needs the
+     * reports to show each member's position.
+     */
+    void progressed(TopicPartition partition) {
+        if (config.group().isPresent() && untold.add(partition) && untold.size() == 1) {
+            ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::tellProgress);
+        }
+    }
+
+    private void tellProgress() {
+        if (stream.isOpen()) {
+            untold.forEach(name ->
+                    assignments.reading(name).map(AssignedPartition::toPosition).ifPresent(stream.present()::tell));
+        }
+        untold.clear();
+    }
+
+    // ---- events from the server
+
+    private void assigned(Assigned assigned) {
+        TopicPartition partition = new TopicPartition(assigned.getTopic(), assigned.getPartition());
+        if (hasShardStreams) {
+            shardStreams.assigned(partition, assigned);
+            return;
+        }
+        long generation = assigned.getGeneration();
+        if (wentOnAlone
+                && assigned.getOffset() > 0
+                && assignments.find(partition).isEmpty()) {
+            assignments.assign(partition, generation, 0, credit);
+            restart("a partition was added while disconnected, and must be read from its oldest message");
+            return;
+        }
+        if (assignments.assign(partition, generation, assigned.getOffset(), credit)) {
+            committer.continued(partition, generation);
+            return;
+        }
+        committer.lost(partition);
+        if (config.group().isPresent() && !config.start().equals(StartFrom.earliest())) {
+            // Commit the start offset, because a 0.2.0 server does not store it. Otherwise a reconnect would resolve
+            // "latest" again and skip messages.
+            assignments.find(partition).ifPresent(fresh -> {
+                CompletableFuture<Long> unused = committer.commit(fresh, assigned.getOffset());
+            });
+        }
+    }
+
+    private void revoked(Revoked revoked) {
+        TopicPartition partition = new TopicPartition(revoked.getTopic(), revoked.getPartition());
+        shardStreams.stop(partition);
+        assignments.revoke(partition, revoked.getGeneration());
+        giveCredit();
+    }
+
+    private void heartbeat() {
+        shardStreams.suspendUnconfirmed();
+        for (AssignedPartition lost : assignments.giveUpSuspended()) {
+            shardStreams.forget(lost.partition);
+            committer.lost(lost.partition);
+        }
+        if (!hasShardStreams && connection.routes().spreadsReaders()) {
+            restart("switching to per-shard streams");
+        }
+    }
+
+    // ---- releasing partitions
+
+    /**
+     * Releases a revoked partition that the application has finished with, as soon as its pending commits have
+     * completed.
+     */
+    void release(AssignedPartition partition) {
+        assignments.forget(partition);
+        if (hasShardStreams || stream.isOpen()) {
+            toRelease.add(partition);
+            settled();
+        }
+    }
+
+    /**
+     * Called when a commit completes. Releases the partitions that were waiting for their commits, and lets a pending
+     * close proceed.
+     */
+    private void settled() {
+        for (AssignedPartition partition : List.copyOf(toRelease)) {
+            if (!committer.hasPending(partition) && toRelease.remove(partition)) {
+                shardStreams.forget(partition.partition);
+                if (stream.isOpen()) {
+                    stream.present().release(partition.partition, partition.generation);
+                }
+            }
+        }
+        if (ending != null && committer.isIdle()) {
+            ending.complete(null);
+        }
+    }
+
+    // ---- credit
+
+    /** Grants the server new credit once the application has consumed more than half of the window. Thread-safe. */
+    public void renewCredit() {
+        if (credit.isDue() || shardStreams.isCreditDue()) {
+            connection.loop().execute(this::giveCredit);
+        }
+    }
+
+    /**
+     * Frees the credit that paused partitions hold on this partition's stream, so that the other partitions do not
+     * stall. Thread-safe.
+     */
+    public void makeRoomBeside(TopicPartition partition) {
+        buffer.makeRoomBeside(partition);
+        renewCredit();
+    }
+
+    private void giveCredit() {
+        if (hasShardStreams) {
+            shardStreams.giveCredit();
+        } else if (stream.isOpen()) {
+            credit.poll().ifPresent(stream.present()::send);
+        }
+    }
+
+    // ---- shutdown
+
+    /** Returns a future that completes when no commits are pending. */
+    public CompletableFuture<Void> settle() {
+        ending = new CompletableFuture<>();
+        settled();
+        return ending;
+    }
+
+    public void shutDown(MqException why) {
+        if (stream.isClosed()) {
+            return;
+        }
+        silence.stop();
+        shardStreams.closeAll();
+        if (ending == null
+                && stream.firstOutcome().isDone()
+                && !stream.firstOutcome().isCompletedExceptionally()) {
+            // Log the failure, because a consumer with a listener has no poll() that would throw it.
+            LOG.log(Level.WARNING, "A consumer of {0} has stopped: {1}", config.topics(), why.getMessage());
+        }
+        committer.close(why);
+        if (ending != null) {
+            ending.complete(null);
+        }
+        assignments.close(why);
+        stream.close(why, true);
+    }
+}

@@ -1,0 +1,104 @@
+package io.mq.client.internal.consumer;
+
+import io.mq.client.ConsumerConfig;
+import io.mq.client.internal.stream.ReceivedBatches;
+
+import io.mq.batch.RecordBatch;
+import io.mq.proto.Credit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Implements credit-based flow control for one consume stream. It counts the messages and bytes consumed since the last
+ * credit grant, which is the amount to grant next.
+ *
+ * <p>Guarded by the {@link ConsumerLock}. {@link #begin}, {@link #isDue} and {@link #poll} acquire the lock themselves.
+ */
+final class CreditTracker {
+
+    private final long windowMessages;
+    private final long windowBytes;
+    private final ConsumerLock lock;
+    private long messages;
+    private long bytes;
+
+    /**
+     * Creates the counter for one stream.
+     *
+     * @param streams the number of streams among which the consumer's credit is divided
+     */
+    CreditTracker(ConsumerConfig config, ConsumerLock lock, int streams) {
+        this.windowMessages = Math.max(1, config.creditMessages() / streams);
+        this.windowBytes = Math.max(1, config.creditBytes() / streams);
+        this.lock = lock;
+    }
+
+    void take(RecordBatch batch) {
+        messages += batch.count();
+        bytes += batch.sizeInBytes();
+    }
+
+    /** Counts batches that were dropped on arrival, so that their credit is granted again. */
+    void takeInVain(ReceivedBatches batches) {
+        messages += batches.messages();
+        bytes += batches.bytes();
+    }
+
+    /** Drops the partition's undelivered batches, and counts them so that their credit is granted again. */
+    void takeInVain(AssignedPartition partition) {
+        messages += partition.receivedMessages;
+        bytes += partition.receivedBytes;
+        partition.dropReceived();
+        partition.current = null;
+    }
+
+    /**
+     * Returns whether paused partitions may buffer this much, which is at most a quarter of the window. New credit is
+     * granted only after half of the window is consumed, so the other partitions must be able to use more than half.
+     */
+    boolean canSpare(long keptMessages, long keptBytes) {
+        return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
+    }
+
+    /**
+     * Returns the initial credit for a new stream: the whole window, minus the data that these partitions still buffer
+     * from the previous stream.
+     */
+    Credit begin(List<AssignedPartition> partitions) {
+        return lock.get(() -> {
+            messages = windowMessages
+                    - partitions.stream()
+                            .mapToLong(partition -> partition.receivedMessages)
+                            .sum();
+            bytes = windowBytes
+                    - partitions.stream()
+                            .mapToLong(partition -> partition.receivedBytes)
+                            .sum();
+            return give();
+        });
+    }
+
+    /** Returns whether more than half of the window has been consumed, so that new credit should be sent. */
+    boolean isDue() {
+        return lock.get(() -> bytes > windowBytes / 2 || messages > windowMessages / 2);
+    }
+
+    /** Returns the credit to send and resets the counts, or returns empty if no credit is due. */
+    Optional<Credit> poll() {
+        return lock.get(() -> isDue() ? Optional.of(give()) : Optional.empty());
+    }
+
+    /**
+     * Converts the counts into a credit grant. A negative count, caused by a batch larger than the window, carries over
+     * to the next grant.
+     */
+    private Credit give() {
+        Credit credit = Credit.newBuilder()
+                .setMessages(Math.max(0, messages))
+                .setBytes(Math.max(0, bytes))
+                .build();
+        messages -= credit.getMessages();
+        bytes -= credit.getBytes();
+        return credit;
+    }
+}

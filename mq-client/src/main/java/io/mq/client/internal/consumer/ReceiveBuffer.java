@@ -1,0 +1,223 @@
+package io.mq.client.internal.consumer;
+
+import io.mq.client.ConsumedBatch;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+import io.mq.client.internal.stream.ReceivedBatches;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Buffers received batches until the application takes them. The event loop adds batches, and the application's threads
+ * take them from the partitions in round-robin order.
+ *
+ * <p>Thread-safe.
+ */
+public final class ReceiveBuffer {
+
+    private static final Logger LOG = System.getLogger(ReceiveBuffer.class.getName());
+
+    private final ConsumerLock lock;
+    private final Assignments assignments;
+    private final ReadyPartitions readyQueue;
+
+    public ReceiveBuffer(ConsumerLock lock, Assignments assignments, ReadyPartitions readyQueue) {
+        this.lock = lock;
+        this.assignments = assignments;
+        this.readyQueue = readyQueue;
+    }
+
+    // ---- receiving
+
+    /**
+     * Buffers the batches, or drops them if they are stale or their partition cannot accept more.
+     *
+     * @param credit the credit counter of the stream on which the batches arrived
+     */
+    void receive(ReceivedBatches batches, CreditTracker credit) {
+        lock.change(() -> {
+            AssignedPartition present = assignments.assigned(batches.partition());
+            if (present == null || present.revoked || present.generation != batches.generation()) {
+                credit.takeInVain(batches);
+                return;
+            }
+            AssignedPartition partition = atItsPlace(present, batches.fromOffset());
+            partition.expected = batches.nextOffset();
+            if (partition.soughtAway || isTooMuch(partition, batches)) {
+                credit.takeInVain(batches);
+                return;
+            }
+            partition.received.addAll(batches.batches());
+            partition.receivedBytes += batches.bytes();
+            partition.receivedMessages += batches.messages();
+            readyQueue.enter(partition);
+        });
+    }
+
+    /**
+     * Returns the assignment to which batches starting at {@code fromOffset} belong. If that offset shows that a seek
+     * has taken effect, replaces the assignment with a new one.
+     */
+    private AssignedPartition atItsPlace(AssignedPartition partition, long fromOffset) {
+        boolean isMoved = partition.soughtAway ? fromOffset == partition.position : fromOffset < partition.expected;
+        return isMoved ? assignments.move(partition, fromOffset) : partition;
+    }
+
+    /**
+     * Returns whether the batches must be dropped, and records the resulting gap. They are dropped if the partition
+     * already has a gap, or if paused partitions would hold too much of the stream's credit.
+     */
+    private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
+        boolean isTooMuch = partition.hasHole
+                || (partition.paused && !mayPausedKeep(partition.credit, batches.messages(), batches.bytes()));
+        partition.hasHole = isTooMuch;
+        return isTooMuch;
+    }
+
+    /**
+     * Returns whether a stream's paused partitions may keep their buffered batches plus the given additional amount.
+     */
+    private boolean mayPausedKeep(CreditTracker credit, long moreMessages, long moreBytes) {
+        List<AssignedPartition> paused =
+                sharing(credit).filter(partition -> partition.paused).toList();
+        return credit.canSpare(
+                moreMessages
+                        + paused.stream()
+                                .mapToLong(partition -> partition.receivedMessages)
+                                .sum(),
+                moreBytes
+                        + paused.stream()
+                                .mapToLong(partition -> partition.receivedBytes)
+                                .sum());
+    }
+
+    private Stream<AssignedPartition> sharing(CreditTracker credit) {
+        return assignments.all().stream().filter(partition -> partition.credit == credit);
+    }
+
+    /**
+     * Drops the buffered batches of paused partitions, if active partitions on the same stream as {@code name} need the
+     * credit.
+     */
+    void makeRoomBeside(TopicPartition name) {
+        lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
+    }
+
+    private void makeRoom(CreditTracker credit) {
+        if (mayPausedKeep(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
+            return;
+        }
+        sharing(credit)
+                .filter(partition -> partition.paused && !partition.received.isEmpty())
+                .forEach(partition -> {
+                    credit.takeInVain(partition);
+                    partition.hasHole = true;
+                });
+    }
+
+    // ---- delivering
+
+    /**
+     * Takes up to {@code messagesMax} messages from one batch of the next partition that has messages.
+     *
+     * @return the messages, or null if no partition has any
+     * @throws MqException if the batch fails its checksum
+     */
+    public ConsumedBatch take(int messagesMax) {
+        AssignedPartition next = lock.get(readyQueue::poll);
+        while (next != null) {
+            AssignedPartition partition = next;
+            ConsumedBatch taken = take(partition, messagesMax);
+            lock.run(() -> readyQueue.enter(partition));
+            if (taken != null) {
+                return taken;
+            }
+            next = lock.get(readyQueue::poll);
+        }
+        return null;
+    }
+
+    /**
+     * The next batch to deliver. Either {@code opened} is set, for a partly delivered batch, or {@code received}, for a
+     * new one.
+     */
+    private record Next(ConsumedBatch opened, RecordBatch received, long position) {}
+
+    /**
+     * Takes up to {@code messagesMax} messages from this partition's next batch. Only one thread at a time may call
+     * this method for a partition.
+     *
+     * @return the messages, or null if the partition has none
+     * @throws MqException if the batch fails its checksum
+     */
+    ConsumedBatch take(AssignedPartition partition, int messagesMax) {
+        Next next = lock.get(() -> next(partition));
+        while (next != null) {
+            // Verify and decompress outside the lock, so that the event loop can keep adding batches.
+            ConsumedBatch opened = next.opened() == null ? open(partition, next) : next.opened();
+            ConsumedBatch taken = opened == null ? null : lock.get(() -> handOut(partition, opened, messagesMax));
+            if (taken != null) {
+                return taken;
+            }
+            next = lock.get(() -> next(partition));
+        }
+        return null;
+    }
+
+    private Next next(AssignedPartition partition) {
+        while (partition.hasMessages() && assignments.isKnown(partition)) {
+            if (partition.current != null) {
+                return new Next(partition.current, null, partition.position);
+            }
+            RecordBatch received = partition.received.remove();
+            partition.receivedBytes -= received.sizeInBytes();
+            partition.receivedMessages -= received.count();
+            partition.credit.take(received);
+            // Skip batches that end below the position. They were already delivered before a reconnect.
+            if (received.nextOffset() > partition.position) {
+                return new Next(null, received, partition.position);
+            }
+        }
+        return null;
+    }
+
+    /** Verifies and decompresses a batch. If its records are malformed, skips the batch and returns null. */
+    private ConsumedBatch open(AssignedPartition partition, Next next) {
+        try {
+            return ConsumedBatch.open(partition.partition, next.received(), next.position());
+        } catch (MqException e) {
+            // Drop the later batches too, so that they are not delivered before this batch has been fetched again.
+            lock.run(() -> {
+                partition.credit.takeInVain(partition);
+                partition.hasHole = true;
+            });
+            throw e;
+        } catch (InvalidBatchException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "Skipping offsets {0} to {1} of {2}, because their producer sent malformed records: {3}",
+                    next.received().baseOffset(),
+                    next.received().nextOffset() - 1,
+                    partition.partition,
+                    e.getMessage());
+            lock.run(() -> partition.passOver(next.received().nextOffset()));
+            return null;
+        }
+    }
+
+    private ConsumedBatch handOut(AssignedPartition partition, ConsumedBatch opened, int messagesMax) {
+        if (partition.revoked || !assignments.isKnown(partition)) {
+            return null;
+        }
+        long from = Math.max(partition.position, opened.offset());
+        long to = Math.min(opened.nextOffset(), from + messagesMax);
+        partition.position = to;
+        partition.current = to == opened.nextOffset() ? null : opened;
+        return opened.part(from, to);
+    }
+}

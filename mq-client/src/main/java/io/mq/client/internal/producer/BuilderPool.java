@@ -1,0 +1,35 @@
+package io.mq.client.internal.producer;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import java.util.concurrent.ArrayBlockingQueue;
+
+/**
+ * A small pool of batch builders, so that their grown buffers can be reused. With a builder per partition, a thousand
+ * partitions would each keep a batch's worth of memory.
+ *
+ * <p>Thread-safe.
+ */
+public final class BuilderPool {
+
+    /** The pool size, which is more than the number of batches that a producer usually fills at the same time. */
+    private static final int BUILDERS_MAX = 8;
+
+    private final Compression compression;
+    private final ArrayBlockingQueue<BatchBuilder> builders = new ArrayBlockingQueue<>(BUILDERS_MAX);
+
+    public BuilderPool(Compression compression) {
+        this.compression = compression;
+    }
+
+    BatchBuilder take() {
+        BatchBuilder builder = builders.poll();
+        return builder == null ? new BatchBuilder(compression) : builder;
+    }
+
+    /** Returns a builder to the pool. The builder must be empty. */
+    @SuppressWarnings("unused") // If the pool is full, the builder is simply discarded.
+    void giveBack(BatchBuilder builder) {
+        boolean kept = builders.offer(builder);
+    }
+}

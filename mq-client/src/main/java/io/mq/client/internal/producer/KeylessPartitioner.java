@@ -1,0 +1,52 @@
+package io.mq.client.internal.producer;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Chooses partitions for messages without a key. Partitions take turns, and a turn grows with the amount of
+ * unacknowledged data. At a low rate, the partition changes with every message. A burst is still spread over several
+ * partitions. Under sustained load, the producer fills one batch at a time instead of one small batch per partition.
+ *
+ * <p>Thread-safe. Threads that race at the end of a turn may shorten the next turn, which is harmless.
+ */
+public final class KeylessPartitioner {
+
+    /** Unacknowledged data is spread over at least this many turns, so that a burst reaches several consumers. */
+    private static final int TURNS_UNCONFIRMED = 8;
+
+    private final LongSupplier unconfirmedBytes;
+    private final IntSupplier batchBytesMax;
+
+    private final AtomicInteger turn = new AtomicInteger(-1);
+    private final AtomicLong bytesLeftOfTurn = new AtomicLong();
+
+    /**
+     * Creates a partitioner for one producer.
+     *
+     * @param batchBytesMax supplies the maximum total size of the messages in a batch
+     */
+    public KeylessPartitioner(LongSupplier unconfirmedBytes, IntSupplier batchBytesMax) {
+        this.unconfirmedBytes = unconfirmedBytes;
+        this.batchBytesMax = batchBytesMax;
+    }
+
+    /**
+     * Returns the partition for the next message.
+     *
+     * @param bytes the number of bytes that the message adds to a batch
+     */
+    public int choose(int bytes, int partitions) {
+        if (partitions == 1) {
+            return 0;
+        }
+        if (bytesLeftOfTurn.addAndGet(-bytes) >= 0) {
+            return Math.floorMod(turn.get(), partitions);
+        }
+        long turnBytes = Math.min(unconfirmedBytes.getAsLong() / TURNS_UNCONFIRMED, batchBytesMax.getAsInt());
+        bytesLeftOfTurn.set(turnBytes - bytes);
+        return Math.floorMod(turn.incrementAndGet(), partitions);
+    }
+}

@@ -1,0 +1,160 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.MqException;
+import io.mq.client.SendCallback;
+
+import io.mq.batch.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The batches that wait to be sent to one partition: any number of full batches, followed by one open batch to which
+ * messages are appended.
+ *
+ * <p>Thread-safe, but only the event loop removes batches. The thread that takes a batch out of {@code open} builds it
+ * outside the lock, so that compression does not block appends to the next batch.
+ */
+public final class PartitionQueue {
+
+    private final BuilderPool builders;
+
+    private final Object lock = new Object();
+
+    /**
+     * The full batches, in order. A batch may still be being built; the building thread wakes the event loop when it is
+     * done.
+     */
+    private final Queue<PendingBatch> full = new ConcurrentLinkedQueue<>();
+
+    /** The batch to which messages are appended. It is either null or non-empty. Guarded by {@code lock}. */
+    private PendingBatch open;
+
+    /**
+     * Whether the event loop found this queue empty with nothing in flight, so the next append must wake it. Guarded by
+     * {@code lock}.
+     */
+    private boolean idle = true;
+
+    /** The reason why the queue was closed, or null while it is open. Guarded by {@code lock}. */
+    private MqException closed;
+
+    PartitionQueue(BuilderPool builders) {
+        this.builders = builders;
+    }
+
+    /**
+     * Appends a message.
+     *
+     * @param size the number of bytes that the message adds to a batch
+     * @param bytesMax the maximum batch size. A larger message gets a batch of its own.
+     * @return whether the caller must wake the event loop
+     * @throws MqException if the queue is closed
+     */
+    public boolean append(Record record, int size, int bytesMax, long budget, SendCallback callback) {
+        PendingBatch filled = null;
+        boolean wake;
+        synchronized (lock) {
+            if (closed != null) {
+                throw closed;
+            }
+            if (open != null && open.uncompressedBytes() + (long) size > bytesMax) {
+                filled = open;
+                full.add(filled);
+                open = null;
+            }
+            if (open == null) {
+                open = new PendingBatch(builders.take(), System.nanoTime());
+            }
+            open.add(record, callback, budget);
+            wake = idle;
+            idle = false;
+        }
+        if (filled == null) {
+            return wake;
+        }
+        filled.seal(builders);
+        return true;
+    }
+
+    /**
+     * Removes the next batch to send.
+     *
+     * @param evenIfOpen whether to take the open batch if there is no full one. If there is no open batch either, the
+     *     queue becomes idle.
+     * @return a built batch, or null if none is ready
+     */
+    PendingBatch poll(boolean evenIfOpen) {
+        PendingBatch next = full.peek();
+        if (next != null) {
+            return next.isSealed() ? full.poll() : null;
+        }
+        if (!evenIfOpen) {
+            return null;
+        }
+        synchronized (lock) {
+            if (!full.isEmpty()) {
+                // A batch has just become full. The thread that builds it will wake the event loop.
+                return null;
+            }
+            next = open;
+            open = null;
+            if (next == null) {
+                idle = true;
+                return null;
+            }
+        }
+        next.seal(builders);
+        return next;
+    }
+
+    /**
+     * Removes and returns the batches created before {@code nanoTime}. Batches that are still being built stay queued.
+     */
+    List<PendingBatch> pollOlderThan(long nanoTime) {
+        List<PendingBatch> old = new ArrayList<>();
+        PendingBatch first = full.peek();
+        while (first != null && first.isSealed() && first.sinceNanos() - nanoTime < 0) {
+            old.add(full.poll());
+            first = full.peek();
+        }
+        synchronized (lock) {
+            if (full.isEmpty() && open != null && open.sinceNanos() - nanoTime < 0) {
+                old.add(open);
+                open = null;
+            }
+        }
+        return old;
+    }
+
+    /** Returns all queued batches in order, including the open batch, without removing them. */
+    List<PendingBatch> waiting() {
+        synchronized (lock) {
+            List<PendingBatch> all = new ArrayList<>(full);
+            if (open != null) {
+                all.add(open);
+            }
+            return all;
+        }
+    }
+
+    /** Closes the queue, so that further appends throw {@code why}. */
+    public void close(MqException why) {
+        synchronized (lock) {
+            if (closed == null) {
+                closed = why;
+            }
+        }
+    }
+
+    /** Removes and returns all batches, including any that another thread is still building. */
+    List<PendingBatch> drain() {
+        synchronized (lock) {
+            List<PendingBatch> all = waiting();
+            full.clear();
+            open = null;
+            return all;
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.MqException;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Decides which of a partition's batches is sent next, assigns sequence numbers, and handles retries.
+ *
+ * <p>A batch gets its sequence number when it is sent. The server accepts no gaps in the sequence, so when one batch
+ * fails, all later in-flight batches fail too. The sender waits for all their results, rewinds to the sequence number
+ * of the first failed batch, and resends from there. A batch that failed permanently leaves no gap, because the later
+ * batches are renumbered. A batch that may have been stored keeps its number until the server confirms that it was not
+ * stored.
+ *
+ * <p>Confined to the event loop, except for {@link #markWoken} and {@link #queue}.
+ */
+public final class PartitionSender {
+
+    private final int partition;
+    private final PartitionQueue queue;
+    private final int inFlightMax;
+
+    /** The batches sent on the current stream, in sequence order. */
+    private final Deque<PendingBatch> inFlight = new ArrayDeque<>();
+
+    /** The batches to resend, in order. They are sent before any batch from the queue. */
+    private final Deque<PendingBatch> resend = new ArrayDeque<>();
+
+    private final AtomicBoolean woken = new AtomicBoolean();
+
+    /** The number of batches in {@code inFlight} that have no result yet. */
+    private int unanswered;
+
+    /** The sequence number for the first record of the next batch. */
+    private int nextSequence;
+
+    /**
+     * The sequence number after the last record that is known to be stored. Sequence numbers wrap around, so compare
+     * them by subtraction.
+     */
+    private int storedSequence;
+
+    /** The error of the earliest failed batch, or null if none has failed. While it is set, nothing is sent. */
+    private MqException failure;
+
+    /** The sequence number of the earliest failed batch. */
+    private int failedSequence;
+
+    /** Whether sending is paused for a retry backoff. */
+    private boolean pausing;
+
+    /** Whether this partition is currently queued in the {@link ReadySenders}. */
+    private boolean isQueued;
+
+    PartitionSender(int partition, PartitionQueue queue, int inFlightMax) {
+        this.partition = partition;
+        this.queue = queue;
+        this.inFlightMax = inFlightMax;
+    }
+
+    int partition() {
+        return partition;
+    }
+
+    public PartitionQueue queue() {
+        return queue;
+    }
+
+    /** Marks the partition as having new messages, and returns false if it was already marked. Thread-safe. */
+    boolean markWoken() {
+        return woken.compareAndSet(false, true);
+    }
+
+    void unmarkWoken() {
+        woken.set(false);
+    }
+
+    boolean markQueued() {
+        boolean entered = !isQueued;
+        isQueued = true;
+        return entered;
+    }
+
+    void markDequeued() {
+        isQueued = false;
+    }
+
+    /**
+     * Removes and returns the next batch to send, or null if nothing can be sent now. A partly filled batch is sent
+     * only if the partition has no batch in flight. Waiting longer would make batches larger, but is slower with 1,000
+     * partitions.
+     */
+    PendingBatch next() {
+        if (failure != null || pausing || inFlight.size() >= inFlightMax) {
+            return null;
+        }
+        PendingBatch again = resend.poll();
+        return again == null ? queue.poll(inFlight.isEmpty()) : again;
+    }
+
+    /**
+     * Puts back the batch that {@link #next} returned, because it does not fit into the server's flow control window.
+     */
+    void giveBack(PendingBatch batch) {
+        resend.addFirst(batch);
+    }
+
+    /** Records that the batch is about to be sent, and assigns its sequence number if it has none. */
+    void sending(PendingBatch batch) {
+        if (!batch.numbered) {
+            batch.baseSequence = nextSequence;
+            batch.numbered = true;
+            nextSequence += batch.count();
+        }
+        batch.uncertain = true;
+        batch.answered = false;
+        inFlight.add(batch);
+        unanswered++;
+    }
+
+    /** Records that the server has stored the batch. */
+    void stored(PendingBatch batch) {
+        unanswered--;
+        inFlight.remove(batch);
+        int end = batch.baseSequence + batch.count();
+        if (end - storedSequence > 0) {
+            storedSequence = end;
+        }
+    }
+
+    /** Records that the batch failed permanently and will not be retried. */
+    void failedForGood(PendingBatch batch, MqException why) {
+        unanswered--;
+        inFlight.remove(batch);
+        noteFailure(batch, why);
+    }
+
+    /**
+     * Records that the server rejected the batch, and replaces the batch with smaller parts that are retried
+     * separately.
+     *
+     * @param parts batches that together contain all messages of the rejected batch, in order
+     */
+    void refused(PendingBatch batch, List<PendingBatch> parts, MqException why) {
+        unanswered--;
+        List<PendingBatch> others = new ArrayList<>(inFlight);
+        int place = others.indexOf(batch);
+        others.remove(place);
+        parts.forEach(part -> part.answered = true);
+        others.addAll(place, parts);
+        inFlight.clear();
+        inFlight.addAll(others);
+        noteFailure(batch, why);
+    }
+
+    /** Records that the batch failed with a retryable error, and keeps it for resending. */
+    void failedForNow(PendingBatch batch, MqException why) {
+        unanswered--;
+        batch.answered = true;
+        batch.uncertain = batch.knownStored || why.isOutcomeUnknown();
+        noteFailure(batch, why);
+    }
+
+    private void noteFailure(PendingBatch batch, MqException why) {
+        if (failure == null || batch.baseSequence - failedSequence < 0) {
+            failure = why;
+            failedSequence = batch.baseSequence;
+        }
+    }
+
+    /**
+     * Returns whether a batch has failed and all in-flight batches have a result, so that {@link #rewind} can be
+     * called.
+     */
+    boolean isToRewind() {
+        return failure != null && unanswered == 0;
+    }
+
+    /**
+     * Queues the failed batches for resending, and resets the sequence number to that of the earliest failed batch.
+     * Sequence numbers that are known to be stored are not reused.
+     *
+     * @return the error of the earliest failed batch
+     */
+    MqException rewind() {
+        MqException why = failure;
+        nextSequence = failedSequence - storedSequence < 0 ? storedSequence : failedSequence;
+        requeue();
+        resend.forEach(batch -> batch.numbered = batch.knownStored);
+        return why;
+    }
+
+    private void requeue() {
+        PendingBatch last = inFlight.pollLast();
+        while (last != null) {
+            resend.addFirst(last);
+            last = inFlight.pollLast();
+        }
+        unanswered = 0;
+        failure = null;
+    }
+
+    /** Queues all in-flight batches for resending, because the stream was lost before their results arrived. */
+    void streamBroken() {
+        requeue();
+        pausing = false;
+    }
+
+    /**
+     * Synchronizes with the server's next sequence number after a new stream has fenced the earlier streams. Batches
+     * below that number were stored and keep their numbers. All other batches were not stored and will be renumbered.
+     */
+    void resume(int serverNext) {
+        boolean stored = true;
+        for (PendingBatch batch : resend) {
+            int end = batch.baseSequence + batch.count();
+            stored = stored && batch.numbered && batch.uncertain && end - serverNext <= 0;
+            batch.knownStored = stored;
+            batch.numbered = stored;
+            batch.uncertain = stored;
+        }
+        nextSequence = serverNext;
+        storedSequence = serverNext;
+    }
+
+    /** Pauses or resumes sending. */
+    void setPausing(boolean whether) {
+        pausing = whether;
+    }
+
+    /** Removes and returns all batches created before {@code nanoTime}, whether they are queued or in flight. */
+    List<PendingBatch> removeOlderThan(long nanoTime) {
+        List<PendingBatch> old = new ArrayList<>();
+        removeOlderThan(nanoTime, inFlight, old);
+        unanswered = (int) inFlight.stream().filter(batch -> !batch.answered).count();
+        removeOlderThan(nanoTime, resend, old);
+        old.addAll(queue.pollOlderThan(nanoTime));
+        return old;
+    }
+
+    private static void removeOlderThan(long nanoTime, Deque<PendingBatch> from, List<PendingBatch> old) {
+        for (PendingBatch batch : from) {
+            if (batch.sinceNanos() - nanoTime < 0) {
+                old.add(batch);
+            }
+        }
+        from.removeAll(old);
+    }
+
+    /** Returns the batches that have neither been stored nor failed permanently, in order. */
+    List<PendingBatch> unresolved() {
+        List<PendingBatch> all = new ArrayList<>(inFlight);
+        all.addAll(resend);
+        all.addAll(queue.waiting());
+        return all;
+    }
+
+    /** Removes and returns all batches. */
+    List<PendingBatch> drain() {
+        List<PendingBatch> all = new ArrayList<>(inFlight);
+        all.addAll(resend);
+        all.addAll(queue.drain());
+        inFlight.clear();
+        resend.clear();
+        return all;
+    }
+}

@@ -1,0 +1,175 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.SendCallback;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A batch of messages for one partition, with their callbacks. It exists from the first message's send until the batch
+ * is stored or fails.
+ *
+ * <p>Messages are added under the lock of the {@link PartitionQueue}. The thread that closes the batch to further
+ * messages then builds it with {@link #seal}. After that, the batch is confined to the event loop.
+ */
+final class PendingBatch {
+
+    private static final int CALLBACKS_FIRST = 8;
+
+    /** The result of a batch, which can be reported to the callback of each of its messages. */
+    @FunctionalInterface
+    interface Outcome {
+
+        /** An outcome that reports nothing, for a batch that has no result yet or was split in two. */
+        Outcome NONE = (index, callback) -> {};
+
+        /** Reports the result to the callback of the message at this index. */
+        void report(int index, SendCallback callback);
+    }
+
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private final long sinceNanos;
+    private BatchBuilder builder;
+    private SendCallback[] callbacks = new SendCallback[CALLBACKS_FIRST];
+    private int count;
+    private long budgetBytes;
+
+    private volatile RecordBatch sealed;
+
+    /** The sequence number of the batch's first record. Valid only if {@code numbered} is true. */
+    int baseSequence;
+
+    /** Whether {@code baseSequence} is fixed, because the batch was sent with that number and may have been stored. */
+    boolean numbered;
+
+    /** Whether the batch may have been stored: it was sent, and the server has not reported a definite failure. */
+    boolean uncertain;
+
+    /** Whether the batch is known to be stored although its result was lost. It is resent only to learn its offset. */
+    boolean knownStored;
+
+    /** Whether the latest attempt has received a failure result, so the batch is waiting to be resent. */
+    boolean answered;
+
+    private List<Runnable> endings;
+
+    PendingBatch(BatchBuilder builder, long nowNanos) {
+        this.builder = builder;
+        this.sinceNanos = nowNanos;
+    }
+
+    void add(Record record, SendCallback callback, long budget) {
+        builder.add(record);
+        if (count == callbacks.length) {
+            callbacks = Arrays.copyOf(callbacks, 2 * count);
+        }
+        if (callback instanceof PublishFuture future) {
+            future.placeIn(outcome, count);
+        }
+        callbacks[count++] = callback;
+        budgetBytes += budget;
+    }
+
+    int uncompressedBytes() {
+        return builder.sizeInBytes();
+    }
+
+    void seal(BuilderPool pool) {
+        RecordBatch batch = builder.build();
+        pool.giveBack(builder);
+        builder = null;
+        sealed = batch;
+    }
+
+    boolean isSealed() {
+        return sealed != null;
+    }
+
+    RecordBatch records() {
+        return sealed;
+    }
+
+    int count() {
+        return count;
+    }
+
+    long budgetBytes() {
+        return budgetBytes;
+    }
+
+    long sinceNanos() {
+        return sinceNanos;
+    }
+
+    /**
+     * Splits a built batch of at least two messages into two halves that replace it. Tasks registered with
+     * {@link #onEnd} run when both halves have completed.
+     */
+    List<PendingBatch> split(BuilderPool pool) {
+        List<ByteBuffer> records = sealed.records();
+        int middle = count / 2;
+        long budgetOfFirst = budgetBytes * middle / count;
+        PendingBatch first = part(records, 0, middle, budgetOfFirst, pool);
+        PendingBatch second = part(records, middle, count, budgetBytes - budgetOfFirst, pool);
+        if (endings != null) {
+            List<Runnable> waiting = endings;
+            AtomicInteger left = new AtomicInteger(2);
+            Runnable one = () -> {
+                if (left.decrementAndGet() == 0) {
+                    waiting.forEach(Runnable::run);
+                }
+            };
+            first.onEnd(one);
+            second.onEnd(one);
+        }
+        resolve(Outcome.NONE);
+        return List.of(first, second);
+    }
+
+    private PendingBatch part(List<ByteBuffer> records, int from, int to, long budget, BuilderPool pool) {
+        PendingBatch part = new PendingBatch(pool.take(), sinceNanos);
+        for (int i = from; i < to; i++) {
+            part.add(RecordCodec.decode(records.get(i)), callbacks[i], 0);
+        }
+        part.budgetBytes = budget;
+        part.seal(pool);
+        return part;
+    }
+
+    /** Registers a task to run after the batch is stored or has failed, and its messages' callbacks have run. */
+    void onEnd(Runnable ending) {
+        if (endings == null) {
+            endings = new ArrayList<>(1);
+        }
+        endings.add(ending);
+    }
+
+    void resolve(Outcome known) {
+        outcome.complete(known);
+    }
+
+    /** Runs the messages' callbacks. Must be called on a callback thread, after {@link #resolve}. */
+    void runCallbacks() {
+        Outcome known = outcome.join();
+        for (int i = 0; i < count; i++) {
+            try {
+                known.report(i, callbacks[i]);
+            } catch (RuntimeException | Error e) {
+                // Report the failure and continue, so that the remaining callbacks still run.
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            }
+        }
+        if (endings != null) {
+            endings.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,353 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.Durability;
+import io.mq.client.MqException;
+import io.mq.client.ProducerConfig;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.ProtoEnums;
+import io.mq.client.internal.support.Reasons;
+
+import io.mq.batch.RecordBatch;
+import io.mq.proto.FrameResult;
+import io.mq.proto.PartitionSequence;
+import io.mq.proto.PublishStreamReady;
+import io.mq.proto.Written;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends a producer's batches to the leader of one shard, and retries those that were not stored. Partitions are served
+ * round-robin, within the server's flow control window.
+ *
+ * <p>Confined to the event loop, except for {@link #start}, {@link #wake}, {@link #flush}, {@link #senders} and
+ * {@link #batchBytesMax}.
+ */
+final class PublishPipeline implements PublishSession.Owner {
+
+    /** Receives the pipeline's events on the event loop. */
+    interface Owner {
+
+        /** Called when a stream has opened. {@code ready} contains the topic's current partitions and limits. */
+        void opened(PublishStreamReady ready);
+
+        /** Called after a fatal error. The owner must then call {@link #shutDown}. */
+        void ended(MqException why);
+    }
+
+    private final Owner owner;
+    private final ProducerConfig config;
+    private final long producerId;
+    private final Connection connection;
+    private final BufferBudget budget;
+    private final BuilderPool builders;
+    private final PublishSession session;
+    private final DeliveryReports reports;
+    private final ReadySenders readyQueue = new ReadySenders();
+    private final FramesInFlight frames = new FramesInFlight();
+
+    /** The backoff for resending a failed frame on the same stream. */
+    private final Backoff retry;
+
+    /** The senders, indexed by partition. The array is replaced when the topic gains partitions. */
+    private volatile PartitionSender[] senders = {};
+
+    private volatile int batchBytesMax;
+    private int epoch;
+    private ClientLoop.Timer expiry = () -> {};
+    private boolean closed;
+
+    /**
+     * Creates the pipeline for one shard.
+     *
+     * @param producerId a producer id that no other pipeline uses, or 0 if the producer is not idempotent
+     * @param connection a connection that routes calls to the shard's leader
+     */
+    PublishPipeline(
+            ProducerConfig config,
+            long producerId,
+            int shard,
+            Connection connection,
+            BufferBudget budget,
+            BuilderPool builders,
+            Owner owner) {
+        this.owner = owner;
+        this.config = config;
+        this.producerId = producerId;
+        this.connection = connection;
+        this.budget = budget;
+        this.builders = builders;
+        ProducerEpochTracker epochs =
+                config.producerId().isPresent() ? ProducerEpochTracker.ofGivenNumber() : ProducerEpochTracker.ofNewNumber();
+        this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
+        this.reports = new DeliveryReports(budget, connection.callbacks());
+        this.retry = connection.backoff();
+    }
+
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
+    CompletableFuture<Void> start() {
+        connection.loop().execute(() -> {
+            expiry = connection.loop().every(expiryInterval(), this::expire);
+            session.start();
+        });
+        return session.firstOutcome();
+    }
+
+    private Duration expiryInterval() {
+        Duration tenth = config.deliveryTimeout().dividedBy(10);
+        Duration most = Duration.ofSeconds(1);
+        return tenth.compareTo(most) < 0 ? tenth.plusMillis(1) : most;
+    }
+
+    PartitionSender[] senders() {
+        return senders;
+    }
+
+    /** Returns the size at which a batch counts as full. */
+    int batchBytesMax() {
+        return Math.min(batchBytesMax, config.batchBytesMax());
+    }
+
+    /** Returns the size of the largest batch that the server accepts. */
+    int serverBatchBytesMax() {
+        return batchBytesMax;
+    }
+
+    // ---- streams
+
+    @Override
+    public void opened(PublishStreamReady ready) {
+        epoch = ready.getProducerEpoch();
+        frames.setWindow(ready.getWindowBytes());
+        batchBytesMax = ready.getBatchBytesMax();
+        growTo(ready.getPartitions());
+        owner.opened(ready);
+        int[] next = new int[senders.length];
+        for (PartitionSequence sequence : ready.getNextSequencesList()) {
+            next[sequence.getPartition()] = sequence.getNextSequence();
+        }
+        for (PartitionSender sender : senders) {
+            sender.resume(next[sender.partition()]);
+            readyQueue.enter(sender);
+        }
+        pump();
+    }
+
+    /** Adds senders until there is one for every partition of the topic, including the partitions in other shards. */
+    void growTo(int partitions) {
+        List<PartitionSender> grown = new ArrayList<>(List.of(senders));
+        for (int partition = grown.size(); partition < partitions; partition++) {
+            grown.add(new PartitionSender(partition, new PartitionQueue(builders), config.framesInFlightMax()));
+        }
+        senders = grown.toArray(PartitionSender[]::new);
+    }
+
+    @Override
+    public void interrupted() {
+        frames.clear();
+        for (PartitionSender sender : senders) {
+            sender.streamBroken();
+        }
+    }
+
+    @Override
+    public void ended(MqException why) {
+        owner.ended(why);
+    }
+
+    // ---- sending
+
+    /** Notifies the event loop that the partition has messages to send. Thread-safe. */
+    void wake(PartitionSender sender) {
+        if (readyQueue.wake(sender)) {
+            connection.loop().later(this::takeWoken);
+        }
+    }
+
+    private void takeWoken() {
+        readyQueue.enterWoken();
+        pump();
+    }
+
+    @Override
+    public void ready() {
+        pump();
+    }
+
+    private void pump() {
+        PartitionSender sender = readyQueue.first();
+        while (sender != null && session.isReady()) {
+            PendingBatch batch = sender.next();
+            if (batch == null) {
+                readyQueue.removeFirst();
+            } else if (frames.hasRoomFor(batch)) {
+                readyQueue.rotate();
+                send(sender, batch);
+            } else {
+                sender.giveBack(batch);
+                return;
+            }
+            sender = readyQueue.first();
+        }
+    }
+
+    private void send(PartitionSender sender, PendingBatch batch) {
+        RecordBatch records = batch.records();
+        sender.sending(batch);
+        if (config.idempotent()) {
+            records.stampProducer(producerId, epoch, batch.baseSequence);
+        }
+        session.send(PublishFrame.of(
+                frames.add(sender, batch),
+                sender.partition(),
+                batch,
+                config.durability().map(ProtoEnums::number).orElse(0)));
+    }
+
+    // ---- results
+
+    @Override
+    public void result(FrameResult result) {
+        FramesInFlight.Frame frame = frames.remove(result.getFrameId());
+        if (frame == null) {
+            return;
+        }
+        PartitionSender sender = frame.sender();
+        PendingBatch batch = frame.batch();
+        switch (result.getOutcomeCase()) {
+            case WRITTEN -> {
+                Written written = result.getWritten();
+                stored(sender, batch, written.getBaseOffset(), ProtoEnums.durability(written.getDurability()), false);
+            }
+            case DUPLICATE -> stored(sender, batch, result.getDuplicate().getBaseOffset(), Optional.empty(), true);
+            case FAILED -> failed(sender, batch, Errors.of(result.getFailed()));
+            case OUTCOME_NOT_SET -> session.restart("the server sent a result type that this client does not support");
+        }
+        proceed(sender);
+    }
+
+    private void stored(
+            PartitionSender sender,
+            PendingBatch batch,
+            long baseOffset,
+            Optional<Durability> durability,
+            boolean duplicate) {
+        retry.reset();
+        sender.stored(batch);
+        reports.stored(batch, sender.partition(), baseOffset, durability, duplicate);
+    }
+
+    private void failed(PartitionSender sender, PendingBatch batch, MqException why) {
+        if (why.reason().equals(Reasons.PRODUCER_FENCED)) {
+            owner.ended(why);
+        } else if (why.isOutcomeUnknown() && config.idempotent()) {
+            // Keep the batch's sequence number. Opening a new stream is the only way to learn whether the batch was
+            // stored.
+            session.restart("the server does not know whether a frame will be stored");
+        } else if (why.isRetryable() || why.reason().equals(Reasons.SEQUENCE_GAP)) {
+            sender.failedForNow(batch, why);
+        } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.count() > 1 && !batch.knownStored) {
+            // At least one message is invalid. Split the batch to isolate it, so that the other messages are stored.
+            sender.refused(batch, batch.split(builders), why);
+        } else {
+            sender.failedForGood(batch, why);
+            reports.failed(batch, batch.knownStored ? why.withUnknownOutcome() : why);
+        }
+    }
+
+    private void proceed(PartitionSender sender) {
+        if (closed) {
+            return;
+        }
+        if (sender.isToRewind()) {
+            MqException why = sender.rewind();
+            if (why.reason().equals(Reasons.SEQUENCE_GAP)) {
+                // No earlier failure explains the gap, so open a new stream to learn which sequence number the server
+                // expects.
+                session.restart("the server expects a different sequence number from this producer");
+                return;
+            }
+            if (why.isRetryable()) {
+                pause(sender, why.retryAfter().orElseGet(retry::next));
+            }
+        }
+        readyQueue.enter(sender);
+        pump();
+    }
+
+    private void pause(PartitionSender sender, Duration howLong) {
+        sender.setPausing(true);
+        session.whileStreaming(howLong, () -> {
+            sender.setPausing(false);
+            readyQueue.enter(sender);
+            pump();
+        });
+    }
+
+    // ---- timeouts, flush and shutdown
+
+    /** Fails the messages that were not acknowledged within the delivery timeout. */
+    private void expire() {
+        long before = System.nanoTime() - config.deliveryTimeout().toNanos();
+        boolean uncertain = false;
+        for (PartitionSender sender : senders) {
+            List<PendingBatch> old = sender.removeOlderThan(before);
+            for (PendingBatch batch : old) {
+                uncertain |= batch.uncertain;
+                reports.failed(
+                        batch,
+                        batch.uncertain
+                                ? Errors.outcomeUnknown(config.deliveryTimeout())
+                                : Errors.notSent(config.deliveryTimeout()));
+            }
+            if (!old.isEmpty()) {
+                readyQueue.enter(sender);
+            }
+        }
+        if (uncertain && session.isStreaming()) {
+            session.restart("timed out waiting for the result of a frame");
+        } else {
+            readyQueue.all().forEach(this::proceed);
+        }
+    }
+
+    /** Returns a future that completes when all previously sent messages have been stored or have failed. */
+    CompletableFuture<Void> flush() {
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        connection.loop().later(() -> {
+            List<PendingBatch> unresolved = new ArrayList<>();
+            for (PartitionSender sender : senders) {
+                unresolved.addAll(sender.unresolved());
+            }
+            reports.whenTold(unresolved, flushed);
+        });
+        return flushed;
+    }
+
+    /** Stops accepting messages, fails all pending messages, and closes the stream. */
+    void shutDown(MqException why) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        for (PartitionSender sender : senders) {
+            sender.queue().close(why);
+            for (PendingBatch batch : sender.drain()) {
+                reports.failed(batch, batch.uncertain ? why.withUnknownOutcome() : why);
+            }
+        }
+        budget.close();
+        expiry.cancel();
+        session.close(why, frames.isEmpty());
+    }
+
+    /** Returns whether the calling thread is running one of this pipeline's send callbacks. Thread-safe. */
+    boolean isInCallback() {
+        return reports.isCurrent();
+    }
+}

@@ -1,0 +1,99 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.ProducerConfig;
+import io.mq.client.Scheduled;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.Unary;
+import io.mq.client.internal.support.Fields;
+import io.mq.client.internal.support.ProtoEnums;
+
+import com.google.protobuf.ByteString;
+import io.mq.batch.Record;
+import io.mq.proto.CancelScheduledRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Sends a producer's scheduled messages. Each uses its own unary call, because batches on a publish stream are always
+ * appended immediately.
+ *
+ * <p>Thread-safe.
+ */
+public final class ScheduledSends {
+
+    private final ProducerConfig config;
+    private final Connection connection;
+    private final Set<CompletableFuture<Void>> unanswered = ConcurrentHashMap.newKeySet();
+
+    public ScheduledSends(ProducerConfig config, Connection connection) {
+        this.config = config;
+        this.connection = connection;
+    }
+
+    /**
+     * Builds the publish request for a message.
+     *
+     * @param request a builder in which the delay or the due time is already set
+     */
+    public PublishRequest request(Record record, OptionalInt partition, PublishRequest.Builder request) {
+        request.setTopic(config.topic())
+                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
+        record.key().ifPresent(key -> request.setKey(ByteString.copyFrom(key.duplicate())));
+        record.headers().forEach(header -> request.putHeaders(header.name(), header.value()));
+        partition.ifPresent(request::setPartition);
+        config.durability().ifPresent(durability -> request.setDurabilityValue(ProtoEnums.number(durability)));
+        return request.build();
+    }
+
+    /**
+     * Sends the request, without retrying it.
+     *
+     * @param onAnswer runs before the returned future completes, on success and on failure
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are deliberately compared by identity.
+    public CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
+        CompletableFuture<PublishResponse> call =
+                Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
+        // Derive the future from the call's future, so that a callback can wait for it without deadlocking.
+        CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
+        CompletableFuture<Void> told = call.handle((answer, failure) -> {
+            onAnswer.run();
+            if (failure == null) {
+                outcome.complete(toScheduled(answer));
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+            return null;
+        });
+        unanswered.add(told);
+        CompletableFuture<Void> unused = told.thenRun(() -> unanswered.remove(told));
+        return outcome;
+    }
+
+    private static Scheduled toScheduled(PublishResponse response) {
+        return new Scheduled(
+                response.getPartition(),
+                Fields.unlessEmpty(response.getScheduleId()),
+                response.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(response.getOffset()));
+    }
+
+    public CompletableFuture<Void> cancel(String scheduleId) {
+        CancelScheduledRequest request = CancelScheduledRequest.newBuilder()
+                .setTopic(config.topic())
+                .setScheduleId(scheduleId)
+                .build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getCancelScheduledMethod(), request)
+                .thenApply(answer -> null);
+    }
+
+    /** Returns a future that completes when all previously sent requests have completed. */
+    public CompletableFuture<Void> flush() {
+        return CompletableFuture.allOf(unanswered.toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,156 @@
+package io.mq.client.internal.producer;
+
+import io.mq.client.MqException;
+import io.mq.client.ProducerConfig;
+import io.mq.client.internal.connection.Connection;
+
+import io.mq.proto.PublishStreamReady;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Manages a producer's pipelines, one to the leader of each shard that holds partitions of the topic. The pipeline for
+ * shard 0 always exists, and its stream provides the first mapping of partitions to shards.
+ *
+ * <p>Confined to the event loop, except for {@link #start}, {@link #senders}, {@link #wake}, {@link #flush} and the
+ * size getters.
+ */
+public final class ShardPipelines implements PublishPipeline.Owner {
+
+    /** 2^64 divided by the golden ratio. Its multiples are evenly distributed over the 64-bit range. */
+    private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
+
+    private final ProducerConfig config;
+    private final long producerId;
+    private final Connection connection;
+    private final BufferBudget budget;
+    private final BuilderPool builders;
+    private final PublishPipeline first;
+
+    /** The pipelines by shard number. */
+    private final Map<Integer, PublishPipeline> pipelines = new TreeMap<>();
+
+    private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], List.of());
+    private boolean isClosed;
+
+    /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
+    @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
+    private record Layout(PartitionSender[] senders, PublishPipeline[] ways, List<PublishPipeline> pipelines) {}
+
+    public ShardPipelines(
+            ProducerConfig config, long producerId, Connection connection, BufferBudget budget, BuilderPool builders) {
+        this.config = config;
+        this.producerId = producerId;
+        this.connection = connection;
+        this.budget = budget;
+        this.builders = builders;
+        this.first = pipeline(0, connection);
+        pipelines.put(0, first);
+    }
+
+    private PublishPipeline pipeline(int shard, Connection way) {
+        return new PublishPipeline(config, idIn(producerId, shard), shard, way, budget, builders, this);
+    }
+
+    /**
+     * Derives the producer id for one shard's pipeline. Each pipeline needs its own id, because streams with the same
+     * id fence each other. The result is deterministic. The mixing function is from Steele, Lea and Flood, "Fast
+     * splittable pseudorandom number generators", OOPSLA 2014.
+     */
+    public static long idIn(long producerId, int shard) {
+        if (producerId == 0 || shard == 0) {
+            return producerId;
+        }
+        long z = producerId + shard * GOLDEN;
+        z = (z ^ z >>> 30) * 0xBF58_476D_1CE4_E5B9L;
+        z = (z ^ z >>> 27) * 0x94D0_49BB_1331_11EBL;
+        z ^= z >>> 31;
+        return z == 0 ? GOLDEN : z;
+    }
+
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
+    public CompletableFuture<Void> start() {
+        return first.start();
+    }
+
+    // ---- streams
+
+    @Override
+    public void opened(PublishStreamReady ready) {
+        PartitionSender[] senders = new PartitionSender[ready.getPartitions()];
+        PublishPipeline[] ways = new PublishPipeline[senders.length];
+        if (isClosed || senders.length < layout.senders.length) {
+            return;
+        }
+        for (int partition = 0; partition < senders.length; partition++) {
+            int shard = partition < ready.getShardsCount() ? ready.getShards(partition) : 0;
+            PublishPipeline way = pipelines.get(shard);
+            if (way == null) {
+                way = pipeline(shard, connection.forShard(shard));
+                pipelines.put(shard, way);
+                CompletableFuture<Void> unused = way.start();
+            }
+            way.growTo(senders.length);
+            ways[partition] = way;
+            senders[partition] = way.senders()[partition];
+        }
+        layout = new Layout(senders, ways, List.copyOf(pipelines.values()));
+    }
+
+    @Override
+    public void ended(MqException why) {
+        shutDown(why);
+    }
+
+    // ---- thread-safe methods
+
+    /** Returns the senders, indexed by partition. The array is replaced when the topic gains partitions. */
+    public PartitionSender[] senders() {
+        return layout.senders;
+    }
+
+    /** Notifies the event loop that the partition has messages to send. */
+    public void wake(PartitionSender sender) {
+        layout.ways[sender.partition()].wake(sender);
+    }
+
+    /** Returns the size at which a batch counts as full. */
+    public int batchBytesMax() {
+        return first.batchBytesMax();
+    }
+
+    /** Returns the size of the largest batch that the server accepts. */
+    public int serverBatchBytesMax() {
+        return first.serverBatchBytesMax();
+    }
+
+    /** Returns whether the calling thread is running one of the producer's callbacks. */
+    public boolean isInCallback() {
+        return layout.pipelines.stream().anyMatch(PublishPipeline::isInCallback);
+    }
+
+    public boolean isOnLoop() {
+        return connection.loop().isCurrent();
+    }
+
+    /** Returns a future that completes when all previously sent messages have been stored or have failed. */
+    public CompletableFuture<Void> flush() {
+        return CompletableFuture.allOf(
+                layout.pipelines.stream().map(PublishPipeline::flush).toArray(CompletableFuture[]::new));
+    }
+
+    /**
+     * Stops accepting messages, fails all pending messages, and closes the streams. Must be called on the event loop.
+     */
+    void shutDown(MqException why) {
+        isClosed = true;
+        pipelines.values().forEach(pipeline -> pipeline.shutDown(why));
+    }
+
+    /** Runs {@link #shutDown} on the event loop. Thread-safe. */
+    public void shutDownSoon(MqException why) {
+        connection.loop().execute(() -> shutDown(why));
+    }
+}

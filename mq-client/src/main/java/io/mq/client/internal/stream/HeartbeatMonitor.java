@@ -1,0 +1,49 @@
+package io.mq.client.internal.stream;
+
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.support.Times;
+
+import io.mq.proto.ConsumeReady;
+import java.time.Duration;
+
+/** Restarts a consumer's or worker's stream when the server stops sending heartbeats. Confined to the event loop. */
+public final class HeartbeatMonitor {
+
+    /** The server counts as unresponsive after this many heartbeat intervals without a message. */
+    private static final int SILENT_INTERVALS_MAX = 2;
+
+    private final ClientLoop loop;
+    private final ReconnectingStream<?> stream;
+    private ClientLoop.Timer timer = () -> {};
+    private long heardNanos;
+
+    /**
+     * Creates a watch that is not running yet.
+     *
+     * @param stream the stream to restart if its server stops responding
+     */
+    public HeartbeatMonitor(ClientLoop loop, ReconnectingStream<?> stream) {
+        this.loop = loop;
+        this.stream = stream;
+    }
+
+    public void start(ConsumeReady ready) {
+        stop();
+        Duration interval = Times.of(ready.getHeartbeatInterval());
+        if (!interval.isZero()) {
+            timer = loop.every(interval, () -> {
+                if (System.nanoTime() - heardNanos > SILENT_INTERVALS_MAX * interval.toNanos()) {
+                    stream.restart("the server stopped sending heartbeats");
+                }
+            });
+        }
+    }
+
+    public void heard() {
+        heardNanos = System.nanoTime();
+    }
+
+    public void stop() {
+        timer.cancel();
+    }
+}

@@ -1,0 +1,268 @@
+package io.mq.client.internal.stream;
+
+import io.mq.client.MqClient;
+import io.mq.client.MqException;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.Route;
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status.Code;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A long-lived stream to the server that reconnects automatically. It consists of a series of gRPC calls: when one call
+ * is lost, the next starts after a backoff.
+ *
+ * <p>Confined to the event loop, except for {@link #firstOutcome}.
+ *
+ * @param <C> the type of the calls
+ */
+public final class ReconnectingStream<C extends ReconnectingStream.Call> {
+
+    private static final Logger LOG = System.getLogger(MqClient.class.getName());
+
+    /**
+     * A warning is logged after this many consecutive failures. With the backoff, they take longer than a normal
+     * failover.
+     */
+    private static final int FAILURES_LOGGED_AT = 8;
+
+    /**
+     * How long an abandoned call may still reach the leader. This exceeds an election, during which a node delays
+     * forwarded calls.
+     */
+    private static final Duration STRAY_LIFETIME = Duration.ofSeconds(15);
+
+    /** The operations that the stream needs from a gRPC call. */
+    public interface Call {
+
+        void halfClose();
+
+        /**
+         * Cancels the call. The owner is still notified that the call ended, even if it has started another call by
+         * then.
+         */
+        void cancel(String why);
+    }
+
+    /** The session that uses the stream. All methods are called on the event loop. */
+    public interface Owner<C> {
+
+        /** Creates a call without starting it. */
+        C create();
+
+        /** Starts the call. If there is no connection, the call ends before this method returns. */
+        void start(C call);
+
+        /**
+         * Called when the current call is lost. Its outstanding responses will never arrive, and a new call will
+         * follow.
+         */
+        void interrupted();
+
+        /**
+         * Returns whether a call that another node forwards to the leader should be restarted once a direct connection
+         * is available.
+         */
+        default boolean mindsDetours() {
+            return true;
+        }
+    }
+
+    private final Connection connection;
+    private final Owner<C> owner;
+    private final Backoff reconnect;
+    private final FirstStream first = new FirstStream();
+
+    private final Route.RouteListener routeListener = this::reroute;
+
+    private C call;
+
+    /** The channel of the current call. */
+    private ManagedChannel channel;
+
+    private boolean open;
+    private boolean closed;
+
+    /** The number of consecutive failures since a call last opened. */
+    private long failures;
+
+    /**
+     * The times at which calls were abandoned before they opened. A forwarding node may still deliver an abandoned
+     * call, even after the call that replaced it.
+     */
+    private final Queue<Long> strayNanos = new ArrayDeque<>();
+
+    /** The pending timer: either the timeout for opening the current call, or the delay before the next call. */
+    private ClientLoop.Timer timer = () -> {};
+
+    public ReconnectingStream(Connection connection, Owner<C> owner) {
+        this.connection = connection;
+        this.owner = owner;
+        this.reconnect = connection.backoff();
+    }
+
+    /**
+     * Returns a future that completes when the first call opens, and fails if none opens within the deadline.
+     * Thread-safe.
+     */
+    public CompletableFuture<Void> firstOutcome() {
+        return first.outcome();
+    }
+
+    public void start() {
+        first.begin(connection);
+        connection.watch().start();
+        connection.route().add(routeListener);
+        connection.route().whenKnown(this::call);
+    }
+
+    private void call() {
+        if (closed) {
+            return;
+        }
+        connection.wake();
+        channel = connection.channel();
+        C attempt = owner.create();
+        call = attempt;
+        timer = connection.loop().after(connection.deadline(), () -> {
+            noteGivenUp();
+            attempt.cancel("the server is not responding");
+        });
+        owner.start(attempt);
+    }
+
+    /** Returns the current call, or null if there is none. */
+    public C present() {
+        return call;
+    }
+
+    /** Returns whether the server has accepted the current call. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    /**
+     * Records that the server has accepted the current call.
+     *
+     * @param action runs before {@link #firstOutcome} completes
+     */
+    public void opened(Runnable action) {
+        timer.cancel();
+        reconnect.reset();
+        failures = 0;
+        open = true;
+        action.run();
+        first.opened();
+        connection.watch().signedIn();
+    }
+
+    /**
+     * Returns whether the server ended an open call because its credentials are no longer valid. A new call may succeed
+     * with fresh credentials.
+     */
+    public boolean isSignInOver(MqException why) {
+        return open && why.code() == Code.UNAUTHENTICATED;
+    }
+
+    /** Returns whether a consumer or worker should reconnect after its call ended with this error. */
+    public boolean isWorthAnotherCall(MqException why) {
+        return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isSignInOver(why);
+    }
+
+    /** Schedules a new call after the current call failed with a retryable error. */
+    public void lost(MqException why) {
+        first.failedForNow(why);
+        if (++failures == FAILURES_LOGGED_AT) {
+            LOG.log(Level.WARNING, "A stream to the server keeps failing and will be retried: {0}", why.getMessage());
+        }
+        forget();
+        callAfter(why.retryAfter().orElseGet(reconnect::next));
+    }
+
+    /** Cancels the current call and schedules a new one. Does nothing if there is no current call. */
+    public void restart(String why) {
+        if (call == null) {
+            return;
+        }
+        C old = call;
+        noteGivenUp();
+        forget();
+        old.cancel(why);
+        callAfter(reconnect.next());
+    }
+
+    private void noteGivenUp() {
+        forgetOldStrays();
+        if (!open) {
+            strayNanos.add(System.nanoTime());
+        }
+    }
+
+    /**
+     * Returns whether a recently abandoned call may have reached the server late. Returns true at most once per
+     * abandoned call.
+     */
+    public boolean tryBlameStray() {
+        forgetOldStrays();
+        return strayNanos.poll() != null;
+    }
+
+    private void forgetOldStrays() {
+        strayNanos.removeIf(nanos -> System.nanoTime() - nanos > STRAY_LIFETIME.toNanos());
+    }
+
+    private void reroute(ManagedChannel silent) {
+        boolean mayStay = channel == connection.channel() || (channel == connection.any() && !owner.mindsDetours());
+        if (channel == silent || !mayStay) {
+            restart("switching to a better route to the leader");
+        }
+    }
+
+    private void forget() {
+        timer.cancel();
+        call = null;
+        open = false;
+        owner.interrupted();
+    }
+
+    private void callAfter(Duration delay) {
+        timer = connection.loop().after(delay, this::call);
+    }
+
+    /**
+     * Ends the current call and stops reconnecting.
+     *
+     * @param why the error with which {@link #firstOutcome} fails, if it has not completed yet
+     * @param inOrder true to half-close the call instead of cancelling it, which requires that no responses are
+     *     outstanding
+     */
+    public void close(MqException why, boolean inOrder) {
+        C last = call;
+        boolean isToFinish = open && inOrder;
+        closed = true;
+        connection.route().remove(routeListener);
+        timer.cancel();
+        call = null;
+        open = false;
+        if (last != null && isToFinish) {
+            last.halfClose();
+        } else if (last != null) {
+            last.cancel(why.getMessage());
+        }
+        first.failedForGood(why);
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+}

@@ -1,0 +1,36 @@
+package io.mq.client.internal.support;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * Exponential backoff with jitter. The base delay doubles with each attempt, up to a maximum. The actual delay is a
+ * random value between 50% and 100% of the base delay, so that clients do not all retry at once.
+ *
+ * <p>Not thread-safe.
+ */
+public final class Backoff {
+
+    private final long firstNanos;
+    private final long maxNanos;
+    private final RandomGenerator random;
+    private long nextNanos;
+
+    public Backoff(Duration first, Duration max, RandomGenerator random) {
+        this.firstNanos = first.toNanos();
+        this.maxNanos = max.toNanos();
+        this.random = random;
+        this.nextNanos = firstNanos;
+    }
+
+    public Duration next() {
+        long nanos = nextNanos;
+        nextNanos = Math.min(maxNanos, 2 * nanos);
+        return Duration.ofNanos(nanos / 2 + random.nextLong(nanos / 2 + 1));
+    }
+
+    /** Resets the delay after a successful attempt. */
+    public void reset() {
+        nextNanos = firstNanos;
+    }
+}

@@ -1,0 +1,205 @@
+package io.mq.client.internal.support;
+
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.protobuf.StatusProto;
+import io.mq.proto.Failed;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+
+/** Creates every {@link MqException}, both from gRPC statuses and for errors that the client detects itself. */
+public final class Errors {
+
+    /** The description that gRPC uses when the server closes a connection without sending anything. */
+    private static final String CLOSED = "Network closed for unknown reason";
+
+    /** The error text when the server closes a connection that still has unread data. */
+    private static final String RESET = "Connection reset";
+
+    private Errors() {}
+
+    /** Converts the status of a finished call. The reason, metadata and retry delay come from the trailers. */
+    public static MqException of(Status status, Metadata trailers) {
+        String reason = MqException.NONE;
+        Map<String, String> metadata = Map.of();
+        Optional<Duration> retryAfter = Optional.empty();
+        com.google.rpc.Status details = StatusProto.fromStatusAndTrailers(status, trailers);
+        try {
+            for (Any detail : details.getDetailsList()) {
+                if (detail.is(ErrorInfo.class)) {
+                    ErrorInfo info = detail.unpack(ErrorInfo.class);
+                    reason = info.getReason();
+                    metadata = info.getMetadataMap();
+                } else if (detail.is(RetryInfo.class)) {
+                    retryAfter =
+                            Optional.of(Times.of(detail.unpack(RetryInfo.class).getRetryDelay()));
+                }
+            }
+        } catch (InvalidProtocolBufferException e) {
+            metadata = Map.of("details", e.toString());
+        }
+        return new MqException(
+                status.getCode(),
+                reason,
+                text(status),
+                isRetryable(status.getCode()),
+                isUnknown(status.getCode()),
+                retryAfter,
+                metadata,
+                status.getCause());
+    }
+
+    /**
+     * Builds the error message. For a connection failure it includes the cause, because gRPC reports the details only
+     * there.
+     */
+    private static String text(Status status) {
+        String description = status.getDescription() == null ? "no details available" : status.getDescription();
+        String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
+                ? description + ": " + status.getCause()
+                : description;
+        // If the deadline expired while the call waited for a connection, the description quotes the last connection
+        // error.
+        boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
+        boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
+        return isClosed ? text + " (this can mean that the server requires TLS and the client uses plaintext)" : text;
+    }
+
+    public static MqException of(Throwable failure) {
+        if (failure instanceof MqException known) {
+            return known;
+        }
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return of(failure.getCause());
+        }
+        Metadata trailers = Status.trailersFromThrowable(failure);
+        return of(Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers);
+    }
+
+    public static MqException of(Failed failed) {
+        return new MqException(
+                Status.fromCodeValue(failed.getCode()).getCode(),
+                failed.getReason(),
+                failed.getMessage(),
+                failed.getRetryable(),
+                failed.getReason().equals(MqException.OUTCOME_UNKNOWN),
+                failed.hasRetryAfter() ? Optional.of(Times.of(failed.getRetryAfter())) : Optional.empty(),
+                Map.of(),
+                null);
+    }
+
+    /** Returns whether a call that failed with this code may succeed later or on another connection. */
+    public static boolean isRetryable(Code code) {
+        return switch (code) {
+            case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL, UNAVAILABLE -> true;
+            case INVALID_ARGUMENT,
+                    NOT_FOUND,
+                    ALREADY_EXISTS,
+                    PERMISSION_DENIED,
+                    FAILED_PRECONDITION,
+                    ABORTED,
+                    OUT_OF_RANGE,
+                    UNIMPLEMENTED,
+                    DATA_LOSS,
+                    UNAUTHENTICATED -> false;
+        };
+    }
+
+    private static boolean isUnknown(Code code) {
+        return switch (code) {
+            case CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE -> true;
+            default -> false;
+        };
+    }
+
+    private static MqException own(Code code, String reason, String message, boolean retryable, boolean unknown) {
+        return new MqException(code, reason, message, retryable, unknown, Optional.empty(), Map.of(), null);
+    }
+
+    public static MqException closed(String what) {
+        return own(Code.CANCELLED, MqException.CLIENT_CLOSED, what + " is closed", false, false);
+    }
+
+    /**
+     * Creates the error for a stream that did not open within the deadline.
+     *
+     * @param last the failure of the last attempt, or null
+     */
+    public static MqException noServer(Duration deadline, MqException last) {
+        String text = "the server did not respond within " + deadline;
+        return of(
+                Status.DEADLINE_EXCEEDED
+                        .withDescription(last == null ? text : text + "; the last attempt failed with: " + last.getMessage())
+                        .withCause(last),
+                new Metadata());
+    }
+
+    public static MqException bufferFull(long bytesMax) {
+        return own(
+                Code.RESOURCE_EXHAUSTED,
+                MqException.BUFFER_FULL,
+                "the send buffer is full: %d bytes of messages are waiting to be stored".formatted(bytesMax),
+                true,
+                false);
+    }
+
+    public static MqException notSent(Duration timeout) {
+        return own(
+                Code.DEADLINE_EXCEEDED,
+                MqException.DELIVERY_TIMEOUT,
+                "the message was not stored within %s, and will not be stored later".formatted(timeout),
+                true,
+                false);
+    }
+
+    public static MqException outcomeUnknown(Duration timeout) {
+        return own(
+                Code.DEADLINE_EXCEEDED,
+                MqException.OUTCOME_UNKNOWN,
+                "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
+                        .formatted(timeout),
+                true,
+                true);
+    }
+
+    public static MqException tooLarge(long size, long sizeMax) {
+        return own(
+                Code.INVALID_ARGUMENT,
+                "MESSAGE_TOO_LARGE",
+                "the message takes %d bytes in a batch, at most %d are allowed".formatted(size, sizeMax),
+                false,
+                false);
+    }
+
+    public static MqException noPartition(String topic, int partition, int partitions) {
+        return own(
+                Code.NOT_FOUND,
+                "PARTITION_NOT_FOUND",
+                "topic %s has partitions 0 to %d, not %d".formatted(topic, partitions - 1, partition),
+                false,
+                false);
+    }
+
+    public static MqException partitionLost(TopicPartition partition) {
+        return own(
+                Code.ABORTED,
+                MqException.PARTITION_LOST,
+                partition + " is no longer assigned to this consumer; its uncommitted messages will be redelivered",
+                false,
+                false);
+    }
+
+    public static MqException corrupt(TopicPartition partition, String damage) {
+        return own(Code.DATA_LOSS, "CORRUPT_DATA", "received a corrupt batch from %s: %s".formatted(partition, damage), true, false);
+    }
+}

@@ -1,0 +1,22 @@
+package io.mq.client.internal.support;
+
+/** The server's error reasons that the client handles specially. {@code docs/reference/errors.md} lists all reasons. */
+public final class Reasons {
+
+    /** The batch or one of its records is invalid. */
+    public static final String INVALID_BATCH = "INVALID_BATCH";
+
+    /** A newer stream with the same producer id was opened. */
+    public static final String PRODUCER_FENCED = "PRODUCER_FENCED";
+
+    /** A newer stream with the same consumer id was opened. */
+    public static final String MEMBER_FENCED = "MEMBER_FENCED";
+
+    /** The batch's sequence number is not the next one that the server expects. */
+    public static final String SEQUENCE_GAP = "SEQUENCE_GAP";
+
+    /** The server ended the subscription because the consumer accepted no messages for too long. */
+    public static final String SUBSCRIBER_STALLED = "SUBSCRIBER_STALLED";
+
+    private Reasons() {}
+}

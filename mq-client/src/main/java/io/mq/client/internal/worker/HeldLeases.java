@@ -1,0 +1,186 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.DeliveryState;
+import io.mq.client.MqException;
+import io.mq.client.SettleException;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.support.Times;
+
+import com.google.protobuf.ByteString;
+import io.mq.proto.ReceiveResponse;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Tracks all leases that a worker holds, including those received on earlier streams. Every lease ends with a
+ * settlement: either the listener's result, or a release if the listener never started on the message.
+ *
+ * <p>Confined to the event loop.
+ */
+final class HeldLeases implements Settler.Owner {
+
+    private static final Settlement RELEASE = SettleException.release().settlement();
+
+    private record Key(int partition, ByteString bytes) {}
+
+    private final ListenerThreads threads;
+    private final SettlementReports reports;
+    private final Settler settler;
+
+    /** The held leases, in order of arrival. */
+    private final Set<Lease> held = new LinkedHashSet<>();
+
+    private long arrived;
+
+    /** The number of the first lease received on the current stream. Lower numbers came from earlier streams. */
+    private long firstOfStream;
+
+    /**
+     * Creates an empty set of leases.
+     *
+     * @param onRetry runs when failed settlements are ready to be resent
+     */
+    HeldLeases(Connection connection, ListenerThreads threads, SettlementReports reports, Runnable onRetry) {
+        this.threads = threads;
+        this.reports = reports;
+        this.settler = new Settler(connection, this, onRetry);
+    }
+
+    Settler settler() {
+        return settler;
+    }
+
+    void receive(ReceiveResponse leased) {
+        Duration length = Times.of(leased.getLease());
+        long now = System.nanoTime();
+        Map<Key, Lease> lastOfKey = new HashMap<>();
+        List<Lease> firsts = new ArrayList<>();
+        for (io.mq.proto.Message message : leased.getMessagesList()) {
+            Lease lease = new Lease(message, arrived++, length, now);
+            held.add(lease);
+            Lease before =
+                    message.hasKey() ? lastOfKey.put(new Key(message.getPartition(), message.getKey()), lease) : null;
+            if (before == null) {
+                firsts.add(lease);
+            } else {
+                before.successor = lease;
+            }
+        }
+        firsts.forEach(threads::submit);
+    }
+
+    /** Queues the settlements of the messages that the listener has finished. */
+    void collectSettlements() {
+        for (ListenerThreads.Finished finished : threads.takeFinished()) {
+            finished.lease().settlement = finished.settlement();
+            settler.add(finished.lease());
+            if (finished.settlement().getAction() != Action.ACK) {
+                dropFrom(finished.lease());
+            }
+        }
+    }
+
+    void renewDue() {
+        long now = System.nanoTime();
+        renewable().filter(lease -> lease.isRenewalDue(now)).forEach(settler::add);
+    }
+
+    /** Queues renewals for the leases received on earlier streams, and returns whether there were any. */
+    boolean renewInherited() {
+        List<Lease> inherited =
+                renewable().filter(lease -> lease.number < firstOfStream).toList();
+        inherited.forEach(settler::add);
+        return !inherited.isEmpty();
+    }
+
+    private Stream<Lease> renewable() {
+        return held.stream().filter(lease -> lease.settlement == null && !lease.message.isLeaseLost());
+    }
+
+    @Override
+    public void renewed(Lease lease, long askedNanos) {
+        if (lease.renewed(askedNanos)) {
+            threads.submit(lease);
+        }
+    }
+
+    @Override
+    public void notRenewed(Lease lease) {
+        lease.message.loseLease();
+        dropFrom(lease);
+    }
+
+    @Override
+    public void settled(Lease lease, DeliveryState state, MqException failure) {
+        held.remove(lease);
+        if (!lease.wasBegun()) {
+            return;
+        }
+        if (failure != null) {
+            dropFrom(lease);
+        }
+        reports.add(
+                lease.message, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
+    }
+
+    /**
+     * Releases this message and the later messages with its key, unless they have started. They would otherwise
+     * overtake a message that is redelivered.
+     */
+    private void dropFrom(Lease first) {
+        for (Lease lease = first; lease != null; lease = lease.successor) {
+            drop(lease);
+        }
+    }
+
+    void dropAllNotBegun() {
+        held.forEach(this::drop);
+    }
+
+    /**
+     * Releases the message if the listener has not started on it. Usually the server has already taken the message
+     * back. The exception is when the previous message's ack succeeded but its retry was refused. Without the release,
+     * this message would then wait for its lease to expire and lose an attempt.
+     */
+    private void drop(Lease lease) {
+        if (lease.tryDrop()) {
+            lease.settlement = RELEASE;
+            settler.add(lease);
+        }
+    }
+
+    /** Handles a lost stream. No further message starts until its lease has been renewed. */
+    void interrupted() {
+        long now = System.nanoTime();
+        firstOfStream = arrived;
+        held.forEach(lease -> lease.doubt(now));
+        settler.interrupted();
+    }
+
+    /** Returns the number of leases that count towards the prefetch limit. */
+    long countWithoutSettlementSent() {
+        return held.stream().filter(lease -> !lease.settlementSent).count();
+    }
+
+    boolean isEmpty() {
+        return held.isEmpty();
+    }
+
+    /** Abandons all leases, and reports a settlement failure for each message that the listener has started. */
+    void giveUp(MqException why) {
+        settler.interrupted();
+        dropAllNotBegun();
+        for (Lease lease : List.copyOf(held)) {
+            lease.message.loseLease();
+            settled(lease, null, why);
+        }
+    }
+}

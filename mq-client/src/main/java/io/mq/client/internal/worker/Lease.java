@@ -1,0 +1,116 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.LeasedMessage;
+import io.mq.client.internal.support.Times;
+
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.time.Duration;
+
+/**
+ * The state of a message that a worker holds, from its arrival until the server responds to its settlement.
+ *
+ * <p>The synchronized methods coordinate the event loop and the listener threads. Everything else is confined to the
+ * event loop.
+ */
+final class Lease {
+
+    private enum Phase {
+        WAITING,
+        /**
+         * A listener thread was ready to start the message, but the lease may have expired. The message waits for a
+         * successful renewal.
+         */
+        IN_DOUBT,
+        BEGUN,
+        DROPPED
+    }
+
+    final LeasedMessage message;
+    final String token;
+
+    /** The sequence number of this lease within the worker, in order of arrival. */
+    final long number;
+
+    /**
+     * The next message with the same key in the same response, or null. Set before any listener thread sees this lease.
+     */
+    Lease successor;
+
+    /** The settlement to send, without the lease token. Null until the message is finished or dropped. */
+    Settlement settlement;
+
+    /**
+     * Whether the settlement has been sent at least once. The lease then no longer counts towards the prefetch limit.
+     */
+    boolean settlementSent;
+
+    /** Whether the server may have applied the settlement although no response confirmed it. */
+    boolean outcomeUnknown;
+
+    private final Duration length;
+    private Phase phase = Phase.WAITING;
+
+    /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
+    private long endNanos;
+
+    Lease(io.mq.proto.Message leased, long number, Duration length, long nowNanos) {
+        this.message = new LeasedMessage(leased);
+        this.token = leased.getToken();
+        this.number = number;
+        this.length = length;
+        this.endNanos = nowNanos + length.toNanos();
+    }
+
+    /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
+    Settlement toSettlement() {
+        Settlement.Builder request = settlement == null
+                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
+                : settlement.toBuilder();
+        return request.setToken(token).build();
+    }
+
+    synchronized boolean tryBegin(long nowNanos) {
+        if (phase != Phase.WAITING) {
+            return false;
+        }
+        phase = nowNanos - endNanos < 0 ? Phase.BEGUN : Phase.IN_DOUBT;
+        return phase == Phase.BEGUN;
+    }
+
+    /** Prevents the listener from starting the message. Returns false if the message was already started or dropped. */
+    synchronized boolean tryDrop() {
+        if (phase == Phase.BEGUN || phase == Phase.DROPPED) {
+            return false;
+        }
+        phase = Phase.DROPPED;
+        return true;
+    }
+
+    synchronized boolean wasBegun() {
+        return phase == Phase.BEGUN;
+    }
+
+    /** Returns true once a third of the lease has elapsed, which leaves time to retry a failed renewal. */
+    synchronized boolean isRenewalDue(long nowNanos) {
+        return endNanos - nowNanos < length.toNanos() / 3 * 2;
+    }
+
+    /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
+    synchronized void doubt(long nowNanos) {
+        endNanos = nowNanos;
+    }
+
+    /**
+     * Extends the lease after a successful renewal. Returns true if the message was waiting for the renewal and must be
+     * submitted to the listener again.
+     */
+    synchronized boolean renewed(long askedNanos) {
+        endNanos = askedNanos + length.toNanos();
+        if (phase != Phase.IN_DOUBT) {
+            return false;
+        }
+        phase = Phase.WAITING;
+        return true;
+    }
+}

@@ -1,0 +1,117 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.LeasedMessage;
+import io.mq.client.QueueListener;
+import io.mq.client.QueueWorker;
+import io.mq.client.SettleException;
+import io.mq.client.internal.support.DaemonThreads;
+
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * Runs a worker's {@link QueueListener} on a thread pool. Messages with the same key run sequentially, and all others
+ * run concurrently.
+ *
+ * <p>Thread-safe.
+ */
+final class ListenerThreads {
+
+    private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
+    private static final Settlement ACK =
+            Settlement.newBuilder().setAction(Action.ACK).build();
+
+    /** A message that the listener has finished, with the resulting settlement. */
+    record Finished(Lease lease, Settlement settlement) {}
+
+    private final QueueListener listener;
+    private final ExecutorService threads;
+    private final Runnable onFinished;
+    private final ThreadLocal<Boolean> isListening = ThreadLocal.withInitial(() -> false);
+
+    /**
+     * The results that the event loop has not collected yet. Guarded by {@code this}, and bounded by the prefetch
+     * limit.
+     */
+    private List<Finished> finished = new ArrayList<>();
+
+    private volatile boolean stopped;
+
+    /**
+     * Creates the thread pool.
+     *
+     * @param onFinished runs when a result becomes available to {@link #takeFinished} and none was waiting before
+     */
+    ListenerThreads(QueueListener listener, int concurrency, Runnable onFinished) {
+        this.listener = listener;
+        this.threads = DaemonThreads.upTo(concurrency, "mq-client-worker");
+        this.onFinished = onFinished;
+    }
+
+    /**
+     * Runs the listener on a message, and then on the following messages with the same key until one is not
+     * acknowledged.
+     */
+    void submit(Lease first) {
+        threads.execute(() -> run(first));
+    }
+
+    private void run(Lease first) {
+        isListening.set(true);
+        Lease lease = first;
+        while (lease != null && !stopped && lease.tryBegin(System.nanoTime())) {
+            Settlement settlement = work(lease.message);
+            if (addFinished(new Finished(lease, settlement))) {
+                onFinished.run();
+            }
+            // Clear any interrupt flag that the listener left set, so that it does not affect the next message.
+            Thread.interrupted();
+            lease = settlement.getAction() == Action.ACK ? lease.successor : null;
+        }
+    }
+
+    private Settlement work(LeasedMessage message) {
+        try {
+            listener.onMessage(message);
+            return ACK;
+        } catch (SettleException e) {
+            return e.settlement();
+        } catch (Throwable e) {
+            // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
+            LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, e);
+            return SettleException.nack(e.toString()).settlement();
+        }
+    }
+
+    /** Adds a result, and returns whether the list was empty before. */
+    private synchronized boolean addFinished(Finished one) {
+        finished.add(one);
+        return finished.size() == 1;
+    }
+
+    synchronized List<Finished> takeFinished() {
+        List<Finished> taken = finished;
+        finished = new ArrayList<>();
+        return taken;
+    }
+
+    boolean isCurrent() {
+        return isListening.get();
+    }
+
+    /** Stops starting new messages. Running listeners continue. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Stops the threads, and interrupts listeners that are still running. */
+    void close() {
+        stop();
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,198 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.DeliveryState;
+import io.mq.client.MqException;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.ProtoEnums;
+
+import io.mq.proto.SettleResponse;
+import io.mq.proto.SettleResult;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import io.mq.proto.Settlements;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost. Each partition
+ * has at most one frame in flight, and collects further settlements for its next frame. This keeps the settlements of a
+ * key in order across retries. It also keeps a shard without a leader from delaying renewals in other shards.
+ *
+ * <p>Confined to the event loop.
+ */
+final class Settler {
+
+    /** The maximum number of settlements that the server accepts in one frame. */
+    private static final int FRAME_SETTLEMENTS_MAX = 1000;
+
+    /** The size at which a frame is closed, so that long reasons cannot push it over the server's size limit. */
+    private static final int FRAME_BYTES_MAX = 48 << 10;
+
+    /** Receives the final results of settlements and renewals. Failures that will be retried are not reported. */
+    interface Owner {
+
+        void renewed(Lease lease, long askedNanos);
+
+        void notRenewed(Lease lease);
+
+        /** Called with the result of a settlement. Exactly one of {@code state} and {@code failure} is null. */
+        void settled(Lease lease, DeliveryState state, MqException failure);
+    }
+
+    /** The settlements and renewals that wait to be sent for one partition. */
+    private final class PendingSettlements {
+        final NavigableSet<Lease> waiting = new TreeSet<>(Comparator.comparingLong(lease -> lease.number));
+        final Backoff retry = connection.backoff();
+
+        /** Whether the partition has a frame in flight or is waiting for a retry backoff. */
+        boolean busy;
+    }
+
+    private record Frame(PendingSettlements line, List<Lease> leases, Settlements settlements, long sentNanos) {
+
+        boolean isRenewal(int index) {
+            return settlements.getSettlements(index).getAction() == Action.RENEW;
+        }
+    }
+
+    private final Connection connection;
+    private final Owner owner;
+    private final Runnable onRetry;
+    private final Map<Integer, PendingSettlements> lines = new HashMap<>();
+
+    /** The partitions that have something to send and are not busy. */
+    private final Set<PendingSettlements> due = new LinkedHashSet<>();
+
+    /** The frames in flight, keyed by the lease token of their first settlement. */
+    private final Map<String, Frame> unanswered = new HashMap<>();
+
+    /**
+     * Creates a settlement sender.
+     *
+     * @param onRetry runs when a retry backoff has ended and {@link #send} should be called again
+     */
+    Settler(Connection connection, Owner owner, Runnable onRetry) {
+        this.connection = connection;
+        this.owner = owner;
+        this.onRetry = onRetry;
+    }
+
+    /**
+     * Queues a lease. Its settlement is sent if it has one when the frame is built, and otherwise a renewal is sent.
+     */
+    void add(Lease lease) {
+        PendingSettlements queue = lines.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
+        queue.waiting.add(lease);
+        if (!queue.busy) {
+            due.add(queue);
+        }
+    }
+
+    /**
+     * Sends a frame for each partition that is ready. Returns the number of settlements sent for the first time,
+     * excluding renewals.
+     */
+    int send(ConsumeCall call) {
+        List<Frame> frames = due.stream().map(Settler::nextFrame).toList();
+        due.clear();
+        int settlements = 0;
+        for (Frame frame : frames) {
+            unanswered.put(frame.leases.get(0).token, frame);
+            for (Lease lease : frame.leases) {
+                if (lease.settlement != null && !lease.settlementSent) {
+                    lease.settlementSent = true;
+                    settlements++;
+                }
+            }
+        }
+        frames.forEach(frame -> call.send(frame.settlements));
+        return settlements;
+    }
+
+    private static Frame nextFrame(PendingSettlements queue) {
+        List<Lease> leases = new ArrayList<>();
+        Settlements.Builder settlements = Settlements.newBuilder();
+        int bytes = 0;
+        while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
+            Lease lease = queue.waiting.pollFirst();
+            Settlement settlement = lease.toSettlement();
+            leases.add(lease);
+            settlements.addSettlements(settlement);
+            bytes += settlement.getSerializedSize();
+        }
+        queue.busy = true;
+        return new Frame(queue, leases, settlements.build(), System.nanoTime());
+    }
+
+    void answered(SettleResponse answer) {
+        Frame frame = unanswered.remove(answer.getResults(0).getToken());
+        MqException passing = null;
+        for (int i = 0; i < frame.leases.size(); i++) {
+            SettleResult result = answer.getResults(i);
+            MqException failure = result.hasFailed() ? Errors.of(result.getFailed()) : null;
+            if (failure != null && (failure.isRetryable() || failure.isOutcomeUnknown())) {
+                passing = failure;
+                repeat(frame, i);
+            } else {
+                tell(frame, i, result, failure);
+            }
+        }
+        if (passing == null) {
+            frame.line.retry.reset();
+            free(frame.line);
+            return;
+        }
+        ClientLoop.Timer unused = connection
+                .loop()
+                .after(passing.retryAfter().orElseGet(frame.line.retry::next), () -> {
+                    free(frame.line);
+                    onRetry.run();
+                });
+    }
+
+    private void tell(Frame frame, int index, SettleResult result, MqException failure) {
+        Lease lease = frame.leases.get(index);
+        if (!frame.isRenewal(index)) {
+            owner.settled(lease, failure == null ? ProtoEnums.deliveryState(result.getState()) : null, failure);
+        } else if (failure == null) {
+            owner.renewed(lease, frame.sentNanos);
+        } else {
+            owner.notRenewed(lease);
+        }
+    }
+
+    /** Queues all in-flight settlements for resending, because the stream was lost before their responses arrived. */
+    void interrupted() {
+        for (Frame frame : unanswered.values()) {
+            for (int i = 0; i < frame.leases.size(); i++) {
+                repeat(frame, i);
+            }
+            free(frame.line);
+        }
+        unanswered.clear();
+    }
+
+    private static void repeat(Frame frame, int index) {
+        Lease lease = frame.leases.get(index);
+        lease.outcomeUnknown |= !frame.isRenewal(index);
+        frame.line.waiting.add(lease);
+    }
+
+    private void free(PendingSettlements queue) {
+        queue.busy = false;
+        if (!queue.waiting.isEmpty()) {
+            due.add(queue);
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.MqException;
+import io.mq.client.QueueListener;
+import io.mq.client.QueueWorker;
+import io.mq.client.WorkerConfig;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
+import io.mq.client.internal.stream.ConsumeMethod;
+import io.mq.client.internal.stream.HeartbeatMonitor;
+import io.mq.client.internal.stream.ReconnectingStream;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Times;
+
+import io.mq.client.internal.stream.ConsumeMethod.Event;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeReady;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Credit;
+import io.mq.proto.ReceiveResponse;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The client side of the queue protocol for one worker, across reconnects.
+ *
+ * <p>The prefetch limit is enforced through credit instead of the protocol's {@code prefetch} field. That field applies
+ * to a single stream, and would make the server redeliver released messages to a worker that is closing.
+ *
+ * <p>Confined to the event loop, except for methods marked as thread-safe.
+ */
+public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall> {
+
+    private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
+
+    /** An effectively unlimited byte credit. A worker limits only the number of messages. */
+    private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
+
+    /**
+     * The renewal interval for leases from an earlier stream. The server shortens those leases to 2 s whenever it
+     * notices that the stream has ended, which can happen at any time.
+     */
+    private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
+
+    /**
+     * How often renewals are checked per lease duration. A renewal is due after a third of the lease, so it is sent
+     * before half has elapsed.
+     */
+    private static final int CHECKS_PER_LEASE = 6;
+
+    private final WorkerConfig config;
+    private final Connection connection;
+    private final ReconnectingStream<ConsumeCall> stream;
+    private final HeartbeatMonitor silence;
+    private final ListenerThreads threads;
+    private final SettlementReports reports;
+    private final HeldLeases leases;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private String consumerId;
+
+    /** The shortest lease duration that the server has granted, or null before the first message. */
+    private Duration shortestLease;
+
+    private ClientLoop.Timer renewals = () -> {};
+    private ClientLoop.Timer inheritedRenewal = () -> {};
+    private boolean closing;
+
+    public WorkerSession(WorkerConfig config, QueueListener listener, Connection connection) {
+        this.config = config;
+        this.connection = connection;
+        this.stream = new ReconnectingStream<>(connection, this);
+        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.threads = new ListenerThreads(
+                listener, config.concurrency(), () -> connection.loop().later(this::advance));
+        this.reports = new SettlementReports(config.settlementListener(), connection.callbacks());
+        this.leases = new HeldLeases(connection, threads, reports, this::advance);
+        this.consumerId = config.consumerId().orElse("");
+    }
+
+    /** Opens the first stream. The returned future fails if no stream opens within the deadline. Thread-safe. */
+    public CompletableFuture<Void> open() {
+        connection.loop().execute(stream::start);
+        return stream.firstOutcome();
+    }
+
+    @Override
+    public ConsumeCall create() {
+        return ConsumeCall.create(connection, ConsumeMethod.DESCRIPTOR, this);
+    }
+
+    @Override
+    public void start(ConsumeCall call) {
+        ConsumeInit.Builder init = ConsumeInit.newBuilder()
+                .setAckMode(io.mq.proto.AckMode.QUEUE)
+                .addTopics(config.topic())
+                .setConsumerGroup(config.group())
+                .setConsumerId(consumerId)
+                .setStart(config.start().toProto())
+                .setKeyRuns(config.keyRuns());
+        config.lease().map(Times::toProto).ifPresent(init::setLease);
+        call.start(init.build());
+    }
+
+    /**
+     * A worker keeps a forwarded call instead of reconnecting to the leader, because cancelling a call costs its
+     * in-flight messages an attempt.
+     */
+    @Override
+    public boolean mindsDetours() {
+        return false;
+    }
+
+    @Override
+    public void received(ConsumeCall from, Event event) {
+        if (from != stream.present()) {
+            return;
+        }
+        silence.heard();
+        ConsumeResponse response = event.response();
+        if (response.hasLeased()) {
+            leased(response.getLeased());
+        } else if (response.hasSettled()) {
+            leases.settler().answered(response.getSettled());
+        } else if (response.hasReady()) {
+            stream.opened(() -> opened(response.getReady()));
+        }
+        advance();
+    }
+
+    private void opened(ConsumeReady ready) {
+        consumerId = ready.getConsumerId();
+        silence.start(ready);
+        renewInherited();
+        giveCredit(stream.present(), config.prefetch() - leases.countWithoutSettlementSent(), CREDIT_BYTES);
+    }
+
+    private void renewInherited() {
+        if (leases.renewInherited()) {
+            inheritedRenewal = connection.loop().after(INHERITED_RENEWAL, () -> {
+                renewInherited();
+                advance();
+            });
+        }
+    }
+
+    private void leased(ReceiveResponse leased) {
+        leases.receive(leased);
+        if (closing) {
+            leases.dropAllNotBegun();
+        }
+        Duration lease = Times.of(leased.getLease());
+        if (shortestLease == null || lease.compareTo(shortestLease) < 0) {
+            shortestLease = lease;
+            renewals.cancel();
+            renewals = connection.loop().every(lease.dividedBy(CHECKS_PER_LEASE), () -> {
+                leases.renewDue();
+                advance();
+            });
+        }
+    }
+
+    /**
+     * Runs after every event. Sends pending settlements and credit, reports results, and finishes a close once no
+     * leases remain.
+     */
+    private void advance() {
+        if (stream.isClosed()) {
+            return;
+        }
+        leases.collectSettlements();
+        if (stream.isOpen()) {
+            ConsumeCall call = stream.present();
+            giveCredit(call, leases.settler().send(call), 0);
+        }
+        reports.flush();
+        if (closing && leases.isEmpty()) {
+            shutDown(Errors.closed("the worker"));
+        }
+    }
+
+    private void giveCredit(ConsumeCall call, long messages, long bytes) {
+        if (!closing && (messages > 0 || bytes > 0)) {
+            call.send(Credit.newBuilder().setMessages(messages).setBytes(bytes).build());
+        }
+    }
+
+    @Override
+    public void ended(ConsumeCall from, MqException why) {
+        if (from != stream.present()) {
+            return;
+        }
+        if (stream.isWorthAnotherCall(why)) {
+            stream.lost(why);
+            return;
+        }
+        if (stream.firstOutcome().isDone()) {
+            LOG.log(Level.WARNING, "A worker of group {0} has stopped: {1}", config.group(), why.getMessage());
+        }
+        shutDown(why);
+    }
+
+    @Override
+    public void interrupted() {
+        silence.stop();
+        inheritedRenewal.cancel();
+        leases.interrupted();
+    }
+
+    /** Starts a graceful shutdown, which ends when all leases are settled or after {@code atMost}. Thread-safe. */
+    public void finish(Duration atMost) {
+        threads.stop();
+        connection.loop().later(() -> {
+            ClientLoop.Timer unused = connection.loop().after(atMost, () -> shutDown(Errors.closed("the worker")));
+            closing = true;
+            leases.dropAllNotBegun();
+            advance();
+        });
+    }
+
+    private void shutDown(MqException why) {
+        if (stream.isClosed()) {
+            return;
+        }
+        silence.stop();
+        renewals.cancel();
+        inheritedRenewal.cancel();
+        // Cancel the call if leases remain. A half-close would release them without using an attempt, so a message that
+        // hangs every worker would never be dead-lettered.
+        stream.close(why, leases.isEmpty());
+        leases.giveUp(why);
+        threads.close();
+        reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
+    }
+
+    /** Returns a future that completes when the worker has stopped. Thread-safe. */
+    public CompletableFuture<Void> end() {
+        return ended;
+    }
+
+    /**
+     * Returns whether shutdown depends on the calling thread, which would deadlock if it waited for the shutdown.
+     * Thread-safe.
+     */
+    public boolean needsCurrentThread() {
+        return threads.isCurrent() || reports.isCurrent() || connection.loop().isCurrent();
+    }
+}

@@ -1,0 +1,56 @@
+package io.mq.client.internal.producer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class KeylessPartitionerTest {
+
+    private static final int MESSAGE_BYTES = 100;
+    private static final int BATCH_BYTES = 1_000;
+
+    private long unconfirmedBytes;
+    private final KeylessPartitioner turns = new KeylessPartitioner(() -> unconfirmedBytes, () -> BATCH_BYTES);
+
+    @Test
+    void messagesThatAreConfirmedOneByOneGoToEachPartitionInTurn() {
+        assertThat(choose(7, 3)).containsExactly(0, 1, 2, 0, 1, 2, 0);
+    }
+
+    @Test
+    void floodFillsOneBatchAfterTheOther() {
+        unconfirmedBytes = 1 << 20;
+
+        assertThat(choose(30, 1_000))
+                .isEqualTo(IntStream.range(0, 30).mapToObj(i -> i / 10).toList());
+    }
+
+    @Test
+    void burstThatNobodyConfirmsIsSpreadOverAllPartitions() {
+        int[] messages = new int[4];
+        for (int i = 0; i < 60; i++) {
+            messages[turns.choose(MESSAGE_BYTES, messages.length)]++;
+            unconfirmedBytes += MESSAGE_BYTES;
+        }
+
+        assertThat(Arrays.stream(messages).boxed())
+                .allSatisfy(count -> assertThat(count).isBetween(10, 20));
+    }
+
+    @Test
+    void messageLargerThanABatchHasATurnOfItsOwn() {
+        unconfirmedBytes = 1 << 20;
+
+        assertThat(turns.choose(5 * BATCH_BYTES, 3)).isEqualTo(0);
+        assertThat(turns.choose(MESSAGE_BYTES, 3)).isEqualTo(1);
+    }
+
+    private List<Integer> choose(int messages, int partitions) {
+        return IntStream.range(0, messages)
+                .mapToObj(i -> turns.choose(MESSAGE_BYTES, partitions))
+                .toList();
+    }
+}

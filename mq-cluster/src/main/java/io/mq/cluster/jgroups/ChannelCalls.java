@@ -1,0 +1,228 @@
+package io.mq.cluster.jgroups;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Message.Flag;
+
+/**
+ * A request-response protocol over a JGroups channel. Requests and responses are plain byte arrays.
+ *
+ * <table>
+ * <caption>Message format</caption>
+ * <tr><td>1 byte</td><td>type: 1 request, 2 response, 3 error, 4 ordered request</td></tr>
+ * <tr><td>8 bytes</td><td>request id, assigned by the requester</td></tr>
+ * <tr><td>the rest</td><td>the body; for an error, its message in UTF-8</td></tr>
+ * </table>
+ *
+ * <p>Thread-safe.
+ */
+final class ChannelCalls {
+
+    /** Handles a request from another member. May block. */
+    @FunctionalInterface
+    interface CallHandler {
+        byte[] answer(Address from, byte[] request) throws IOException;
+    }
+
+    /** Receives ordered requests from other members, in each sender's order. Must not block. */
+    @FunctionalInterface
+    interface OrderedCallHandler {
+        void take(Address from, byte[] request, Consumer<byte[]> answer);
+    }
+
+    private static final Logger LOG = System.getLogger(ChannelCalls.class.getName());
+
+    private static final byte REQUEST = 1;
+    private static final byte ANSWER = 2;
+    private static final byte ERROR = 3;
+    private static final byte IN_TURN = 4;
+    private static final int HEADER_BYTES = 1 + Long.BYTES;
+
+    /** The size limit of an unordered request. Such requests carry only a few names and numbers. */
+    private static final int REQUEST_BYTES_MAX = 256 << 10;
+
+    /**
+     * The size limit of a response. Snapshot reads return at most 1 MiB, but a snapshot's list of pieces can be larger.
+     */
+    private static final int ANSWER_BYTES_MAX = 64 << 20;
+
+    /** The limit on pending requests, which is well above what a node needs in normal operation. */
+    private static final int PENDING_MAX = 1000;
+
+    private final JChannel channel;
+    private final Executor answering;
+    private final CallHandler callHandler;
+    private final OrderedCallHandler orderedHandler;
+    private final AtomicLong numbers = new AtomicLong();
+
+    /** The requests that await a response, by request id. */
+    private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+
+    /** The members of the current JGroups view. */
+    private volatile List<Address> members = List.of();
+
+    private record Pending(Address to, CompletableFuture<byte[]> answer) {}
+
+    /** @param answering the executor that runs the request handler; it may reject tasks */
+    ChannelCalls(JChannel channel, Executor answering, CallHandler callHandler, OrderedCallHandler orderedHandler) {
+        this.channel = channel;
+        this.answering = answering;
+        this.callHandler = callHandler;
+        this.orderedHandler = orderedHandler;
+    }
+
+    /**
+     * Sends a request to a member. The future fails with an {@link IOException} if the member leaves the view, responds
+     * with an error, or times out. If the recipient is already outside the view, only the timeout detects its failure.
+     */
+    CompletableFuture<byte[]> call(Address to, byte[] request, Duration timeout) {
+        if (request.length > REQUEST_BYTES_MAX) {
+            return CompletableFuture.failedFuture(new IOException(
+                    "a request of %d bytes is too large; the limit is %d".formatted(request.length, REQUEST_BYTES_MAX)));
+        }
+        return call(to, REQUEST, request, timeout);
+    }
+
+    /**
+     * Like {@link #call}, but the recipient handles these requests in the order sent, and their size is not limited.
+     * Blocks under back-pressure from the recipient.
+     */
+    CompletableFuture<byte[]> callInTurn(Address to, byte[] request, Duration timeout) {
+        return call(to, IN_TURN, request, timeout);
+    }
+
+    private CompletableFuture<byte[]> call(Address to, byte kind, byte[] request, Duration timeout) {
+        if (pending.size() >= PENDING_MAX) {
+            return CompletableFuture.failedFuture(
+                    new IOException("%d requests are already waiting for responses; retry later".formatted(PENDING_MAX)));
+        }
+        long number = numbers.incrementAndGet();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        boolean wasMember = members.contains(to);
+        pending.put(number, new Pending(to, answer));
+        try {
+            send(to, kind, number, request);
+            if (wasMember && !members.contains(to)) {
+                // The member left during this call, so the view change may have missed this request.
+                answer.completeExceptionally(gone());
+            }
+        } catch (Exception e) {
+            answer.completeExceptionally(new IOException("cannot send a request to %s: %s".formatted(to, e.getMessage()), e));
+        }
+        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new IOException("%s did not respond within %d ms".formatted(to, timeout.toMillis()))
+                                : failure))
+                .whenComplete((bytes, failure) -> pending.remove(number));
+    }
+
+    private void send(Address to, byte kind, long number, byte[] content) throws Exception {
+        byte[] framed = ByteBuffer.allocate(HEADER_BYTES + content.length)
+                .put(kind)
+                .putLong(number)
+                .put(content)
+                .array();
+        BytesMessage message = new BytesMessage(to, framed);
+        if (kind == REQUEST || kind == ERROR) {
+            // Bypass flow control. The message is small, and its sender must not block on a slow receiver.
+            message.setFlag(Flag.NO_FC);
+        }
+        channel.send(message);
+    }
+
+    /** Handles an incoming message without blocking. Call this for every message on the channel. */
+    void received(Message message) {
+        if (!(message instanceof BytesMessage) || message.getLength() < HEADER_BYTES) {
+            LOG.log(Level.WARNING, "Ignoring a message from {0} that does not follow the mq protocol", message.getSrc());
+            return;
+        }
+        ByteBuffer framed = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
+        byte kind = framed.get();
+        long number = framed.getLong();
+        byte[] content = new byte[framed.remaining()];
+        framed.get(content);
+        if (kind == REQUEST) {
+            answer(message.getSrc(), number, content);
+            return;
+        }
+        if (kind == IN_TURN) {
+            Address from = message.getSrc();
+            orderedHandler.take(from, content, answer -> reply(from, ANSWER, number, answer));
+            return;
+        }
+        Pending asked = pending.get(number);
+        if (asked == null || !asked.to().equals(message.getSrc())) {
+            LOG.log(Level.DEBUG, "A response from {0} arrived too late", message.getSrc());
+        } else if (kind == ANSWER) {
+            asked.answer().complete(content);
+        } else {
+            asked.answer().completeExceptionally(new IOException(new String(content, StandardCharsets.UTF_8)));
+        }
+    }
+
+    private void answer(Address from, long number, byte[] request) {
+        try {
+            answering.execute(() -> {
+                try {
+                    byte[] answer = callHandler.answer(from, request);
+                    if (answer.length > ANSWER_BYTES_MAX) {
+                        throw new IOException("the response of %d bytes is too large; the limit is %d"
+                                .formatted(answer.length, ANSWER_BYTES_MAX));
+                    }
+                    reply(from, ANSWER, number, answer);
+                } catch (IOException | RuntimeException e) {
+                    LOG.log(Level.DEBUG, "A request from another node failed", e);
+                    refuse(from, number, e.getMessage() == null ? e.toString() : e.getMessage());
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            refuse(from, number, "the node has too many pending requests");
+        }
+    }
+
+    private void refuse(Address from, long number, String reason) {
+        reply(from, ERROR, number, reason.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void reply(Address to, byte kind, long number, byte[] content) {
+        try {
+            send(to, kind, number, content);
+        } catch (Exception e) {
+            LOG.log(Level.DEBUG, "Could not send a response to {0}: {1}", to, e.getMessage());
+        }
+    }
+
+    /** Updates the view, and fails the pending requests to members that have left it. */
+    void retain(Collection<Address> present) {
+        List<Address> gone =
+                members.stream().filter(member -> !present.contains(member)).toList();
+        members = List.copyOf(present);
+        pending.values().stream()
+                .filter(asked -> gone.contains(asked.to()))
+                .forEach(asked -> asked.answer().completeExceptionally(gone()));
+    }
+
+    private static IOException gone() {
+        return new IOException("the node has become unreachable");
+    }
+}

@@ -1,0 +1,297 @@
+package io.mq.cluster.jgroups;
+
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.node.NodeInfo;
+import io.mq.cluster.node.Peers;
+import io.mq.cluster.thread.ClusterThreads;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jgroups.Address;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Receiver;
+import org.jgroups.View;
+
+/**
+ * Implements {@link Peers} with JGroups discovery and failure detection. Nodes exchange their {@link NodeInfo} when
+ * they meet and whenever it changes. The first byte of a request distinguishes such an introduction from a request for
+ * the handler.
+ *
+ * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it.
+ */
+public final class JGroupsPeers implements Peers {
+
+    private static final Logger LOG = System.getLogger(JGroupsPeers.class.getName());
+
+    private static final String CLUSTER = "mq";
+
+    private static final byte INTRODUCTION = 1;
+    private static final byte REQUEST = 2;
+
+    private static final int ANSWERING_THREADS = 4;
+    private static final int ANSWERS_WAITING_MAX = 1000;
+    private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
+    private static final long STOP_SECONDS = 2;
+
+    /** The timeout of a forwarded proposal. A node that takes longer to respond is no longer the leader. */
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Handler handler;
+    private final JChannel channel;
+    private final ChannelCalls calls;
+
+    /** Runs request handlers. They block on the disk and on other nodes, which JGroups threads must not do. */
+    private final ExecutorService answering;
+
+    private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
+
+    /** The last address of each node that has left the view, by node id. Such a node may still be running. */
+    private final Map<String, Address> lost = new ConcurrentHashMap<>();
+
+    /** The reason why this node must leave the cluster, or null. */
+    private final AtomicReference<String> refusal = new AtomicReference<>();
+
+    private volatile NodeInfo self;
+    private volatile List<Address> view = List.of();
+    private volatile boolean isConnected;
+
+    private JGroupsPeers(JChannel channel, NodeInfo self, Handler handler) {
+        this.channel = channel;
+        this.self = self;
+        this.handler = handler;
+        this.answering = ClusterThreads.few("mq-cluster-answers", ANSWERING_THREADS, ANSWERS_WAITING_MAX);
+        this.calls = new ChannelCalls(
+                channel, answering, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
+        channel.setReceiver(new Incoming());
+    }
+
+    /**
+     * Connects to the cluster and returns once this node is in a view. If no other node responds, this node forms its
+     * own view within a second or two.
+     */
+    public static Peers connect(ClusterConfig config, NodeInfo self, Handler handler) throws IOException {
+        WireMessages.restrict();
+        JGroupsPeers peers = new JGroupsPeers(ChannelStack.channel(config).setName(self.nodeId()), self, handler);
+        try {
+            peers.channel.connect(CLUSTER);
+            peers.requireOwnName();
+            return peers;
+        } catch (IOException | RuntimeException e) {
+            peers.close();
+            throw e;
+        } catch (Exception e) {
+            peers.close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Fails if another node has this node id. Waits until all members have identified themselves or timed out. */
+    private void requireOwnName() {
+        introduceTo(view).join();
+        isConnected = true;
+        if (refusal.get() != null) {
+            throw new StartupException(StartupFailure.BAD_CONFIGURATION, refusal.get());
+        }
+    }
+
+    private final class Incoming implements Receiver {
+
+        @Override
+        public void viewAccepted(View next) {
+            view = next.getMembers();
+            known.forEach((member, info) -> {
+                if (!view.contains(member)) {
+                    lost.put(info.nodeId(), member);
+                }
+            });
+            known.keySet().retainAll(view);
+            calls.retain(view);
+            LOG.log(Level.INFO, "Nodes that are there: {0}", next);
+            handler.changed();
+            try {
+                answering.execute(() -> {
+                    var unused = introduceTo(view);
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.log(Level.WARNING, "This node has too many pending requests to announce itself", e);
+            }
+        }
+
+        @Override
+        public void receive(Message message) {
+            calls.received(message);
+        }
+    }
+
+    /** Exchanges node information with the members. The future completes when all have responded or timed out. */
+    private CompletableFuture<Void> introduceTo(List<Address> members) {
+        byte[] introduction = framed(INTRODUCTION, self.encoded());
+        return CompletableFuture.allOf(members.stream()
+                .filter(member -> !member.equals(channel.getAddress()))
+                .map(member -> calls.call(member, introduction, INTRODUCTION_TIMEOUT)
+                        .handle((answer, failure) -> {
+                            if (failure == null) {
+                                met(member, answer);
+                            } else {
+                                LOG.log(Level.DEBUG, "{0} did not identify itself: {1}", member, failure);
+                            }
+                            return null;
+                        }))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private void met(Address member, byte[] introduction) {
+        try {
+            NodeInfo info = NodeInfo.decode(introduction);
+            if (info.nodeId().equals(self.nodeId()) && isBefore(member, info, channel.getAddress(), self)) {
+                giveWay(info);
+            } else if (!info.equals(known.put(member, info))) {
+                if (isTooOld(info)) {
+                    LOG.log(Level.WARNING, info.whyTooOld(self.reachedLevel()));
+                }
+                handler.changed();
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(Level.WARNING, "{0} sent node information that this version does not understand; upgrade the older node", member);
+        }
+    }
+
+    private boolean isTooOld(NodeInfo info) {
+        return info.knownLevel() < self.reachedLevel();
+    }
+
+    /**
+     * Returns whether {@code member} wins a node id conflict with {@code other}. A node that belongs to a cluster wins;
+     * otherwise the node that is first in the view wins.
+     */
+    private boolean isBefore(Address member, NodeInfo info, Address other, NodeInfo otherInfo) {
+        if (info.cluster().isPresent() != otherInfo.cluster().isPresent()) {
+            return info.cluster().isPresent();
+        }
+        return position(member) < position(other);
+    }
+
+    /** Returns a member's position in the view. A member that is not in this node's view yet sorts last. */
+    private int position(Address member) {
+        int position = view.indexOf(member);
+        return position < 0 ? Integer.MAX_VALUE : position;
+    }
+
+    private void giveWay(NodeInfo other) {
+        String reason =
+                "a node named '%s' is already running at %s; give each node a unique --node-id, or stop that node first"
+                        .formatted(other.nodeId(), other.clusterAddress());
+        if (refusal.compareAndSet(null, reason) && isConnected) {
+            handler.refused(reason);
+        }
+    }
+
+    private byte[] answer(Address from, byte[] bytes) throws IOException {
+        if (bytes.length == 0) {
+            throw new IOException("the request is empty");
+        }
+        byte[] content = Arrays.copyOfRange(bytes, 1, bytes.length);
+        if (bytes[0] == INTRODUCTION) {
+            met(from, content);
+            NodeInfo info = known.get(from);
+            return info != null && isTooOld(info) ? answerTooOld(from) : self.encoded();
+        }
+        return handler.answer(content);
+    }
+
+    /**
+     * Returns an empty response, which makes a node of version 0.2.0 log that it must be updated. This node introduces
+     * itself first, because an old node that has data and knows no other node would form its own cluster.
+     */
+    private byte[] answerTooOld(Address member) {
+        introduceTo(List.of(member)).join();
+        return new byte[0];
+    }
+
+    private static byte[] framed(byte kind, byte[] content) {
+        byte[] framed = new byte[1 + content.length];
+        framed[0] = kind;
+        System.arraycopy(content, 0, framed, 1, content.length);
+        return framed;
+    }
+
+    /** Returns the address of each identified member by node id, in view order. */
+    private Map<String, Address> members() {
+        Map<String, Address> members = new LinkedHashMap<>();
+        for (Address member : view) {
+            NodeInfo info = info(member);
+            if (info != null) {
+                members.merge(
+                        info.nodeId(),
+                        member,
+                        (earlier, later) -> isBefore(later, info, earlier, info(earlier)) ? later : earlier);
+            }
+        }
+        return members;
+    }
+
+    /** Returns a member's information, or null if the member has not identified itself yet. */
+    private NodeInfo info(Address member) {
+        return member.equals(channel.getAddress()) ? self : known.get(member);
+    }
+
+    @Override
+    public List<NodeInfo> present() {
+        return members().values().stream()
+                .map(this::info)
+                .filter(info -> info != null)
+                .toList();
+    }
+
+    @Override
+    public int unknown() {
+        return (int) view.stream().filter(member -> info(member) == null).count();
+    }
+
+    @Override
+    public void announce(NodeInfo info) {
+        self = info;
+        var unused = introduceTo(view);
+        handler.changed();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
+        Address member = members().get(nodeId);
+        if (member == null) {
+            return CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)));
+        }
+        if (member.equals(channel.getAddress())) {
+            return ClusterThreads.call(
+                    answering, () -> handler.answer(request), () -> new IOException("the node has too many pending requests"));
+        }
+        return calls.call(member, framed(REQUEST, request), timeout);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> propose(String nodeId, byte[] proposal) {
+        Address member = members().getOrDefault(nodeId, lost.get(nodeId));
+        return member == null
+                ? CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)))
+                : calls.callInTurn(member, proposal, PROPOSAL_TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+        ClusterThreads.stop(answering, STOP_SECONDS);
+    }
+}

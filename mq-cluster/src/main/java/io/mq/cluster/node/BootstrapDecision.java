@@ -1,0 +1,113 @@
+package io.mq.cluster.node;
+
+import io.mq.core.config.ClusterSeeds;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a node without a cluster forms a cluster, joins one, or waits.
+ *
+ * <p>One node forms the cluster and all others join it, so any start order results in a single cluster. A node that has
+ * lost its data cannot form a second cluster. Forming an empty cluster requires all seeds, or the configured number of
+ * nodes, to be reachable and without data.
+ */
+sealed interface BootstrapDecision {
+
+    /** Form a new cluster with this node as its first member. */
+    record Form() implements BootstrapDecision {}
+
+    /** Join an existing cluster. */
+    record Join(UUID cluster) implements BootstrapDecision {}
+
+    /** Wait, for the given reason. */
+    record Wait(String reason) implements BootstrapDecision {}
+
+    /**
+     * @param present all reachable nodes that have identified themselves, including this node
+     * @param unknown the number of reachable nodes that have not identified themselves yet
+     * @param config the cluster settings; all nodes must list the same seeds in the same order
+     */
+    static BootstrapDecision of(NodeInfo self, List<NodeInfo> present, int unknown, ClusterConfig config) {
+        Optional<NodeInfo> other =
+                present.stream().filter(node -> node.shards() != self.shards()).findFirst();
+        if (other.isPresent()) {
+            return new Wait(
+                    "node %s has mq.cluster.shards=%d and this node mq.cluster.shards=%d; start all nodes with the same value, and keep the original value for an existing cluster"
+                            .formatted(other.get().nodeId(), other.get().shards(), self.shards()));
+        }
+        Optional<NodeInfo> member =
+                present.stream().filter(node -> node.cluster().isPresent()).findFirst();
+        if (member.isPresent() && member.get().reachedLevel() > self.knownLevel()) {
+            return new Wait(self.whyTooOld(member.get().reachedLevel()));
+        }
+        if (member.isPresent()) {
+            return self.hasData()
+                    ? new Wait(
+                            "node %s already belongs to a cluster, and joining would replace this node's own messages; start this node with an empty data directory"
+                                    .formatted(member.get().nodeId()))
+                    : new Join(member.get().cluster().orElseThrow());
+        }
+        if (self.hasData()) {
+            return new Form();
+        }
+        Optional<NodeInfo> holder = present.stream().filter(NodeInfo::hasData).findFirst();
+        if (holder.isPresent()) {
+            return new Wait("node %s is about to form the cluster"
+                    .formatted(holder.get().nodeId()));
+        }
+        return config.seeds().name().isPresent()
+                ? byNumber(self, present, unknown, config.size())
+                : byList(self, present, config.seeds());
+    }
+
+    private static BootstrapDecision byList(NodeInfo self, List<NodeInfo> present, ClusterSeeds seeds) {
+        List<String> addresses =
+                seeds.addresses().stream().map(HostAndPort::toString).toList();
+        Set<String> there = present.stream().map(NodeInfo::clusterAddress).collect(Collectors.toSet());
+        List<String> missing =
+                addresses.stream().filter(address -> !there.contains(address)).toList();
+        return missing.isEmpty()
+                ? formAt(addresses.get(0), self)
+                : new Wait(
+                        "no existing cluster was found; to form a new one, all of mq.cluster.seeds must be reachable, and %s %s missing"
+                                .formatted(String.join(", ", missing), missing.size() == 1 ? "is" : "are"));
+    }
+
+    /**
+     * Decides for DNS discovery, where only the number of nodes is configured. Exactly that number must be reachable.
+     * With an extra node, two nodes could see different subsets and each form a cluster.
+     */
+    private static BootstrapDecision byNumber(NodeInfo self, List<NodeInfo> present, int unknown, int size) {
+        int there = present.size() + unknown;
+        if (there < size) {
+            return new Wait(
+                    "no existing cluster was found; to form a new one, %d nodes must be reachable (mq.cluster.size), and %d %s"
+                            .formatted(size, there, there == 1 ? "is" : "are"));
+        }
+        if (there > size) {
+            return new Wait(
+                    "no existing cluster was found, and %d nodes are too many to form a new one (mq.cluster.size=%d); stop the extra nodes, and restart them after the cluster has formed"
+                            .formatted(there, size));
+        }
+        if (unknown > 0) {
+            return new Wait("%d of the nodes have not identified themselves yet".formatted(unknown));
+        }
+        return formAt(
+                present.stream()
+                        .map(NodeInfo::clusterAddress)
+                        .sorted()
+                        .findFirst()
+                        .orElseThrow(),
+                self);
+    }
+
+    private static BootstrapDecision formAt(String address, NodeInfo self) {
+        return address.equals(self.clusterAddress())
+                ? new Form()
+                : new Wait("the node at %s is about to form the cluster".formatted(address));
+    }
+}

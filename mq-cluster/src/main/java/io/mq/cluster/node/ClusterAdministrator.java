@@ -1,0 +1,331 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.overview.NodeReport;
+import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.thread.ClusterThreads;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Runs an operator's cluster commands by sending requests to the affected nodes. Each command first checks the current
+ * state of the cluster. Changes to a shard's replicas are committed through Raft.
+ *
+ * <p>Thread-safe.
+ */
+final class ClusterAdministrator implements ClusterOperations, Closeable {
+
+    private static final int THREADS = 4;
+    private static final int WAITING_MAX = 100;
+    private static final long STOP_SECONDS = 2;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** How long to wait for a change to be committed through Raft. */
+    private static final Duration AGREEMENT = Duration.ofSeconds(12);
+
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+    private final ExecutorService operations;
+
+    private record Connection(Peers peers, Supplier<NodeInfo> self) {}
+
+    /** Null until this node has connected to the other nodes. */
+    private volatile Connection connection;
+
+    ClusterAdministrator() {
+        this.operations = ClusterThreads.few("mq-cluster-operations", THREADS, WAITING_MAX);
+    }
+
+    void connected(Peers peers, Supplier<NodeInfo> self) {
+        connection = new Connection(peers, self);
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> describe() {
+        return submit(() -> look().description());
+    }
+
+    /**
+     * Collects the other nodes' reports by node id, and blocks for the responses. Nodes of an older version reject the
+     * request and are omitted.
+     */
+    Map<String, NodeReport> reportsOfOthers() {
+        Connection current = connection;
+        if (current == null) {
+            return Map.of();
+        }
+        String self = current.self.get().nodeId();
+        List<NodeInfo> others = current.peers.present().stream()
+                .filter(node -> !node.nodeId().equals(self))
+                .toList();
+        Map<String, NodeReport> reports = new HashMap<>();
+        NodePoll.of(current.peers, others, new NodeRequest.AskReport(), PATIENCE, NodeReport::decode)
+                .forEach((node, report) -> reports.put(node.nodeId(), report));
+        return reports;
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> drain(String nodeId) {
+        return submit(() -> {
+            ObservedCluster observed = look();
+            requirePresent(observed, nodeId);
+            for (String shard : observed.shards()) {
+                Optional<String> voter = observed.voterOf(shard, nodeId);
+                if (voter.isPresent() && !observed.canAgreeWithout(shard, voter.get(), observed.voterCount(shard))) {
+                    throw BrokerException.of(
+                            Reason.MAJORITY_AT_RISK,
+                            "without node '%s', the cluster would lose its majority: too few of the %d voters are reachable; bring them back first"
+                                    .formatted(nodeId, observed.voterCount(shard)));
+                }
+            }
+            if (observed.present().stream()
+                    .filter(node -> !node.nodeId().equals(nodeId))
+                    .allMatch(NodeInfo::isDraining)) {
+                throw notReady("all other nodes are draining, so no node could lead; resume one of them first");
+            }
+            ask(nodeId, new NodeRequest.SetDraining(true), PATIENCE);
+            return awaitThat(
+                            next -> next.presentNode(nodeId)
+                                            .filter(NodeInfo::isDraining)
+                                            .isPresent()
+                                    && next.shards().stream()
+                                            .allMatch(shard -> isLed(
+                                                    next,
+                                                    shard,
+                                                    leader -> !leader.nodeId().equals(nodeId))),
+                            "node '%s' is draining, but its leadership has not been transferred yet".formatted(nodeId))
+                    .description();
+        });
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> resume(String nodeId) {
+        return submit(() -> {
+            requirePresent(look(), nodeId);
+            ask(nodeId, new NodeRequest.SetDraining(false), PATIENCE);
+            return awaitThat(
+                            next -> next.presentNode(nodeId)
+                                    .filter(node -> !node.isDraining())
+                                    .isPresent(),
+                            "node '%s' has not confirmed yet that it has resumed".formatted(nodeId))
+                    .description();
+        });
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> remove(String nodeId) {
+        return submit(() -> {
+            ObservedCluster observed = look();
+            if (!observed.members().contains(nodeId)) {
+                throw noSuchNode(observed, nodeId);
+            }
+            Map<String, String> replicas = new TreeMap<>();
+            for (String shard : observed.shards()) {
+                observed.replicaOf(shard, nodeId).ifPresent(replica -> replicas.put(shard, replica));
+                observed.voterOf(shard, nodeId)
+                        .ifPresent(voter -> requireMajorityWithout(observed, shard, voter, nodeId));
+            }
+            replicas.forEach(this::remove);
+            ObservedCluster after = awaitThat(
+                    next -> next.shards().containsAll(replicas.keySet())
+                            && !next.members().contains(nodeId),
+                    "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
+            for (String replica : new TreeSet<>(replicas.values())) {
+                // Best effort. A node that misses this notification detects its removal by polling.
+                var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), PATIENCE);
+            }
+            return after.description();
+        });
+    }
+
+    private static void requireMajorityWithout(ObservedCluster observed, String shard, String voter, String nodeId) {
+        int left = observed.voterCount(shard) - 1;
+        if (left == 0 || !observed.canAgreeWithout(shard, voter, left)) {
+            throw BrokerException.of(
+                    Reason.MAJORITY_AT_RISK,
+                    "without node '%s', %d voters would be left, and too few of them are reachable to form a majority; add or bring back other nodes first"
+                            .formatted(nodeId, left));
+        }
+    }
+
+    private void remove(String shard, String replica) {
+        ObservedCluster observed = look();
+        if (leader(observed, shard).peerId().equals(replica)) {
+            handOverFrom(observed, shard, replica);
+        }
+        ask(leader(look(), shard).nodeId(), new NodeRequest.Remove(shard, replica), AGREEMENT);
+    }
+
+    private void handOverFrom(ObservedCluster observed, String shard, String voter) {
+        Set<String> answering =
+                observed.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        String next = observed.shard(shard)
+                .flatMap(status -> status.nearest(answering))
+                .orElseThrow(() -> notReady("no follower is known to have caught up with the leader"));
+        handOver(observed, shard, next);
+        awaitThat(
+                after -> isLed(after, shard, leader -> !leader.peerId().equals(voter)),
+                "leadership has not been transferred yet");
+    }
+
+    private void handOver(ObservedCluster observed, String shard, String peerId) {
+        ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), AGREEMENT);
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> transfer(String shard, String nodeId) {
+        return submit(() -> {
+            ObservedCluster observed = look();
+            if (!observed.shards().contains(shard)) {
+                throw BrokerException.of(
+                        Reason.SHARD_NOT_FOUND,
+                        "there is no shard '%s'; the cluster has '%s'"
+                                .formatted(shard, String.join("', '", observed.shards())));
+            }
+            NodeInfo next = requirePresent(observed, nodeId);
+            if (observed.replicaOf(shard, nodeId).isPresent()
+                    && observed.voterOf(shard, nodeId).isEmpty()) {
+                throw notReady("node '%s' is an observer of shard %s, and only a voter can lead; the voters are %s"
+                        .formatted(nodeId, shard, observed.votingNodes(shard)));
+            }
+            if (observed.voterOf(shard, nodeId).filter(next.peerId()::equals).isEmpty()) {
+                throw notReady("node '%s' is not a member yet; wait until it is ready".formatted(nodeId));
+            }
+            if (next.isDraining()) {
+                throw notReady("node '%s' is draining; resume it first".formatted(nodeId));
+            }
+            if (!next.isFit()) {
+                throw notReady(
+                        "node '%s' has a full disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
+                                .formatted(nodeId));
+            }
+            if (!leader(observed, shard).nodeId().equals(nodeId)) {
+                handOver(observed, shard, next.peerId());
+            }
+            return awaitThat(
+                            after -> isLed(
+                                    after, shard, leader -> leader.nodeId().equals(nodeId)),
+                            "node '%s' is not the leader yet".formatted(nodeId))
+                    .description();
+        });
+    }
+
+    @Override
+    public CompletableFuture<ClusterDescription> upgrade() {
+        return submit(() -> {
+            ObservedCluster observed = look();
+            observed.memberWithout(FeatureLevels.NEWEST).ifPresent(nodeId -> {
+                throw notReady(
+                        "node '%s' is unreachable, or runs a version of mq that does not support feature level %d; start this version on that node, or remove the node"
+                                .formatted(nodeId, FeatureLevels.NEWEST));
+            });
+            for (String shard : observed.shards()) {
+                ask(leader(observed, shard).nodeId(), new NodeRequest.RaiseLevel(shard, FeatureLevels.NEWEST), AGREEMENT);
+            }
+            return awaitThat(
+                            next -> next.self().reachedLevel() >= FeatureLevels.NEWEST,
+                            "the feature level is being raised, but this node has not applied the change yet")
+                    .description();
+        });
+    }
+
+    private CompletableFuture<ClusterDescription> submit(Callable<ClusterDescription> operation) {
+        return ClusterThreads.call(
+                operations,
+                operation,
+                () -> BrokerException.of(
+                        Reason.BROKER_BUSY, "too many cluster operations are in progress; wait for them to finish"));
+    }
+
+    private ObservedCluster look() {
+        Connection current = connection;
+        if (current == null) {
+            throw BrokerException.notLeading("this node is not connected to its cluster yet; retry");
+        }
+        NodeInfo self = current.self.get();
+        List<NodeInfo> present = current.peers.present();
+        Map<NodeInfo, NodeState> states =
+                NodePoll.of(current.peers, present, new NodeRequest.AskState(), PATIENCE, NodeState::decode);
+        return new ObservedCluster(self, present, states);
+    }
+
+    private static NodeInfo requirePresent(ObservedCluster observed, String nodeId) {
+        return observed.presentNode(nodeId)
+                .orElseThrow(() -> observed.members().contains(nodeId)
+                        ? notReady("node '%s' is unreachable; start it first".formatted(nodeId))
+                        : noSuchNode(observed, nodeId));
+    }
+
+    private static BrokerException noSuchNode(ObservedCluster observed, String nodeId) {
+        return BrokerException.of(
+                Reason.NODE_NOT_FOUND,
+                "the cluster has no node '%s'; it has %s".formatted(nodeId, List.copyOf(observed.members())));
+    }
+
+    private static BrokerException notReady(String text) {
+        return BrokerException.of(Reason.NODE_NOT_READY, text);
+    }
+
+    private static NodeInfo leader(ObservedCluster observed, String shard) {
+        return observed.leader(shard)
+                .orElseThrow(() -> BrokerException.notLeading(
+                        "shard %s has no leader at the moment; retry after the election".formatted(shard)));
+    }
+
+    /** Returns whether the shard's leader matches the predicate and has applied all entries of earlier terms. */
+    private static boolean isLed(ObservedCluster observed, String shard, Predicate<NodeInfo> leader) {
+        return observed.shard(shard).filter(ShardStatus::isLeading).isPresent()
+                && observed.leader(shard).filter(leader).isPresent();
+    }
+
+    /** Polls the cluster until the condition holds. Throws with the given message after a timeout. */
+    private ObservedCluster awaitThat(Predicate<ObservedCluster> condition, String otherwise) {
+        long end = System.nanoTime() + AGREEMENT.toNanos();
+        while (true) {
+            ObservedCluster observed = look();
+            if (condition.test(observed)) {
+                return observed;
+            }
+            if (System.nanoTime() - end > 0) {
+                throw BrokerException.of(
+                        Reason.OUTCOME_UNKNOWN, otherwise + "; describe the cluster to check the outcome");
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+        }
+    }
+
+    private void ask(String nodeId, NodeRequest request, Duration patience) {
+        try {
+            var unused =
+                    connection.peers.ask(nodeId, request.encoded(), patience).join();
+        } catch (CompletionException e) {
+            throw notReady("the request to node '%s' failed: %s; describe the cluster, then retry"
+                    .formatted(nodeId, e.getCause().getMessage()));
+        }
+    }
+
+    @Override
+    public void close() {
+        ClusterThreads.stop(operations, STOP_SECONDS);
+    }
+}

@@ -1,0 +1,154 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.config.ClusterSeeds;
+import io.mq.core.config.ClusterSettings;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.Setting;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.tls.LiveCertificates;
+import io.mq.core.tls.NodeFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cluster settings of a node.
+ *
+ * @param nodeId the node's name; empty to use a generated id
+ * @param address the JGroups address at which other nodes reach this node; Raft uses the next port
+ * @param seeds the nodes to contact for discovery; only this node if none are configured
+ * @param size the number of nodes required to form a new cluster
+ * @param shards the number of shards in the cluster
+ * @param replicationFactor the desired number of voters per shard
+ * @param stack the JGroups protocol stack file; empty for the built-in stack
+ * @param snapshotBytesPerSecond the rate limit for fetching snapshots
+ * @param grpc the address at which clients and other nodes reach this node's gRPC server
+ * @param http the address at which clients and other nodes reach this node's REST API
+ * @param certificates empty if nodes communicate without TLS
+ */
+public record ClusterConfig(
+        String nodeId,
+        HostAndPort address,
+        ClusterSeeds seeds,
+        int size,
+        int shards,
+        int replicationFactor,
+        Optional<Path> stack,
+        Duration electionTimeout,
+        long snapshotBytesPerSecond,
+        HostAndPort grpc,
+        HostAndPort http,
+        Optional<LiveCertificates> certificates) {
+
+    /**
+     * Reads the cluster settings. Returns empty for a single node.
+     *
+     * @throws StartupException if other nodes could not reach the client addresses, or TLS is misconfigured
+     */
+    public static Optional<ClusterConfig> from(Configuration configuration) {
+        return configuration.get(ClusterSettings.ADDR).map(address -> from(configuration, address));
+    }
+
+    private static ClusterConfig from(Configuration configuration, HostAndPort address) {
+        ClusterSeeds seeds = seeds(configuration, address);
+        return new ClusterConfig(
+                configuration.get(NodeSettings.NODE_ID),
+                address,
+                seeds,
+                size(configuration, seeds),
+                configuration.get(ClusterSettings.SHARDS),
+                configuration.get(ClusterSettings.REPLICATION_FACTOR),
+                configuration.get(ClusterSettings.STACK),
+                configuration.get(ClusterSettings.ELECTION_TIMEOUT),
+                configuration.get(ClusterSettings.SNAPSHOT_BYTES_PER_SECOND),
+                reachable(configuration, NodeSettings.ADDR, address),
+                reachable(configuration, NodeSettings.HTTP_ADDR, address),
+                NodeFiles.certificates(configuration, address));
+    }
+
+    private static ClusterSeeds seeds(Configuration configuration, HostAndPort address) {
+        ClusterSeeds given = configuration.get(ClusterSettings.SEEDS);
+        given.name().filter(name -> name.port() != address.port()).ifPresent(name -> {
+            throw new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "mq.cluster.seeds=dns:%s has a different port than mq.cluster.addr=%s; DNS returns no ports, so all nodes must use the same port"
+                            .formatted(name, address));
+        });
+        return given.name().isEmpty() && given.addresses().isEmpty() ? ClusterSeeds.of(List.of(address)) : given;
+    }
+
+    private static int size(Configuration configuration, ClusterSeeds seeds) {
+        Optional<Integer> given = configuration.get(ClusterSettings.SIZE);
+        if (seeds.name().isPresent()) {
+            return given.orElseThrow(() -> new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "mq.cluster.seeds=dns:%s does not give the number of nodes; set mq.cluster.size (--cluster-size) to the number of nodes that form the cluster, such as 3"
+                            .formatted(seeds.name().get())));
+        }
+        int listed = seeds.addresses().size();
+        if (given.isPresent() && given.get() != listed) {
+            throw new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "mq.cluster.size=%d differs from the number of nodes in mq.cluster.seeds, %d; list all nodes that form the cluster as seeds, or omit mq.cluster.size"
+                            .formatted(given.get(), listed));
+        }
+        return listed;
+    }
+
+    private static HostAndPort reachable(
+            Configuration configuration, Setting<HostAndPort> setting, HostAndPort address) {
+        HostAndPort given = configuration.get(setting);
+        if (given.port() == 0) {
+            throw bad(
+                    setting,
+                    given,
+                    "has no fixed port",
+                    new HostAndPort(given.host(), usualPort(setting)));
+        }
+        if (given.host().isEmpty() || isAny(given.host())) {
+            return new HostAndPort(address.host(), given.port());
+        }
+        if (!configuration.isGiven(setting) && address.isLoopback()) {
+            // By default the server listens on every loopback address, so the cluster's host works too.
+            return new HostAndPort(address.host(), given.port());
+        }
+        if (given.isLoopback() && !address.isLoopback()) {
+            throw bad(
+                    setting,
+                    given,
+                    "is reachable only from this machine, unlike mq.cluster.addr=" + address,
+                    new HostAndPort(address.host(), given.port()));
+        }
+        return given;
+    }
+
+    private static int usualPort(Setting<HostAndPort> setting) {
+        return setting.parser().apply(setting.defaultText()).port();
+    }
+
+    private static StartupException bad(
+            Setting<HostAndPort> setting, HostAndPort given, String complaint, HostAndPort better) {
+        return new StartupException(
+                StartupFailure.BAD_CONFIGURATION,
+                "%s=%s %s; the other nodes of the cluster forward calls to this address, so set one that they can reach, such as %s"
+                        .formatted(setting.key(), given, complaint, better));
+    }
+
+    private static boolean isAny(String host) {
+        return host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    /** Returns the address of this node's Raft server. */
+    HostAndPort raft() {
+        return new HostAndPort(address.host(), address.port() + 1);
+    }
+
+    NodeAddresses addresses(String effectiveNodeId) {
+        return new NodeAddresses(effectiveNodeId, grpc.toString(), http.toString(), certificates.isPresent());
+    }
+}

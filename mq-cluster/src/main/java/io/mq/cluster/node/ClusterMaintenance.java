@@ -1,0 +1,302 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.storage.DataDirectory;
+import io.mq.core.tls.LiveCertificates;
+import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.ratis.RatisConnections;
+import io.mq.cluster.ratis.RatisNode;
+import io.mq.cluster.ratis.ShardStatus;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A node's cluster maintenance task, which runs several times a second and after each change. It forms or joins a
+ * cluster and maintains the node's replicas. On the cluster coordinator, it also proposes leaders and voters.
+ *
+ * <p>Confined to one thread, except for the status methods.
+ */
+final class ClusterMaintenance {
+
+    private static final Logger LOG = System.getLogger(ClusterMaintenance.class.getName());
+
+    private static final String WAS_REMOVED =
+            "this node was removed from its cluster; stop it permanently, or start it with an empty data directory to add it again";
+
+    private static final String FETCHING_SNAPSHOT =
+            "this node is fetching a snapshot, because the Raft log no longer has the entries that it missed";
+
+    private static final String LOG_IS_GONE =
+            "this node has lost its Raft log; start it with an empty data directory to fetch all data from the other nodes";
+
+    private final ClusterConfig config;
+    private final DataDirectory directory;
+    private final RatisNode ratis;
+    private final List<ReplicaMaintenance> shards;
+    private final RatisConnections links;
+    private final Peers peers;
+    private final LeaderCoordinator coordinator;
+    private final VoterCoordinator voters;
+    private final RemovalDetector removal;
+
+    /** The peer ids of the other nodes that were reachable in the previous step. */
+    private Set<String> seen = Set.of();
+
+    /** The reachable peers to which a Ratis connection has already been opened. */
+    private final Set<String> connected = new HashSet<>();
+
+    private volatile NodeInfo self;
+
+    /** Empty until the node forms or joins a cluster. */
+    private volatile Optional<ClusterIdentity> identity;
+
+    private volatile String problem = "";
+    private volatile String behind = "";
+    private volatile int presentNodes;
+
+    ClusterMaintenance(
+            ClusterConfig config,
+            DataDirectory directory,
+            RatisNode ratis,
+            List<ShardComponents> shardComponents,
+            Peers peers,
+            NodeInfo self,
+            Optional<ClusterIdentity> identity,
+            LongSupplier nanoClock) {
+        this.config = config;
+        this.directory = directory;
+        this.ratis = ratis;
+        this.shards = shardComponents.stream()
+                .map(components -> new ReplicaMaintenance(components, peers, nanoClock))
+                .toList();
+        this.links = new RatisConnections(ratis, shardComponents.get(0).shard());
+        this.peers = peers;
+        this.self = self;
+        this.identity = identity;
+        this.coordinator = new LeaderCoordinator(peers, nanoClock);
+        this.voters = new VoterCoordinator(config.replicationFactor(), peers, nanoClock);
+        this.removal = new RemovalDetector(peers, nanoClock);
+    }
+
+    /** @param isWell whether this node's storage is healthy enough for it to lead */
+    void step(boolean isWell) throws IOException {
+        // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
+        boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isBehind);
+        noteFitness(isWell && !isBehind && shards.stream().allMatch(ReplicaMaintenance::isFit));
+        noteLevel();
+        behind = isBehind ? FETCHING_SNAPSHOT : "";
+        List<NodeInfo> present = peers.present();
+        presentNodes = present.size();
+        if (identity.isEmpty()) {
+            takeFirstStep(present);
+        }
+        if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
+            takePart(present);
+        }
+        if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
+            problem = WAS_REMOVED;
+        }
+    }
+
+    private void announce(NodeInfo next) {
+        self = next;
+        peers.announce(next);
+    }
+
+    private void noteFitness(boolean isFit) {
+        if (self.isFit() != isFit) {
+            LOG.log(Level.INFO, isFit ? "This node is eligible for leadership" : "This node is temporarily ineligible for leadership");
+            announce(self.withFitness(isFit));
+        }
+    }
+
+    private void noteLevel() {
+        int reached = shards.stream().mapToInt(ReplicaMaintenance::featureLevel).min().orElseThrow();
+        if (self.reachedLevel() != reached) {
+            announce(self.withLevel(reached));
+        }
+    }
+
+    /** Logs and reports a failed step. The next step retries. */
+    void failed(Exception e) {
+        String text = "cluster maintenance failed and will be retried: %s"
+                .formatted(e.getMessage() == null ? e : e.getMessage());
+        if (!text.equals(problem)) {
+            problem = text;
+            LOG.log(Level.WARNING, text, e);
+        }
+    }
+
+    private void takeFirstStep(List<NodeInfo> present) throws IOException {
+        BootstrapDecision step = BootstrapDecision.of(self, present, peers.unknown(), config);
+        if (step instanceof BootstrapDecision.Form) {
+            UUID cluster = UUID.randomUUID();
+            become(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
+            LOG.log(Level.INFO, "Forming cluster {0}", cluster);
+        } else if (step instanceof BootstrapDecision.Join join) {
+            become(new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
+            LOG.log(Level.INFO, "Joining cluster {0}", join.cluster());
+        } else if (step instanceof BootstrapDecision.Wait wait && !wait.reason().equals(problem)) {
+            problem = wait.reason();
+            LOG.log(Level.INFO, "Not in a cluster yet: {0}", problem);
+        }
+    }
+
+    /** Changes the identity. It is made durable before anything can depend on it. */
+    private void become(ClusterIdentity next) throws IOException {
+        next.save(directory);
+        identity = Optional.of(next);
+    }
+
+    private void takePart(List<NodeInfo> present) throws IOException {
+        ClusterIdentity current = identity.orElseThrow();
+        if (!ratis.isStarted()) {
+            ratis.start(current.cluster());
+        }
+        for (ReplicaMaintenance shard : shards) {
+            if (!shard.isHere()) {
+                if (current.standing() == Standing.MEMBER) {
+                    problem = LOG_IS_GONE;
+                    return;
+                }
+                shard.begin(current.standing());
+            }
+        }
+        if (self.cluster().isEmpty()) {
+            // Announce the cluster only after its Raft groups exist, because other nodes then try to join.
+            announce(self.withCluster(current.cluster()));
+        }
+        List<NodeInfo> members =
+                present.stream().filter(node -> node.isIn(current.cluster())).toList();
+        if (removal.isRemoved()) {
+            leave();
+        } else {
+            takePart(current, members);
+        }
+    }
+
+    private void takePart(ClusterIdentity current, List<NodeInfo> members) throws IOException {
+        problem = "";
+        Map<String, ShardStatus> open = new TreeMap<>();
+        for (ReplicaMaintenance shard : shards) {
+            shard.step(self, members, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
+        }
+        boolean isMember = current.standing() == Standing.MEMBER;
+        removal.step(self, members, unheard(open, isMember));
+        if (!isMember && isAll(open, status -> isReplica(status) && status.isSettled())) {
+            become(current.with(Standing.MEMBER));
+        }
+        welcome(members);
+        // Exclude removed nodes. Such a node may still be in the view, but would not act as cluster coordinator.
+        List<NodeInfo> counted = members.stream()
+                .filter(node -> open.values().stream()
+                        .anyMatch(status -> status.replicas().contains(node.peerId())))
+                .toList();
+        connect(counted);
+        coordinator.step(self.nodeId(), counted, open);
+        voters.step(self.nodeId(), counted, open);
+    }
+
+    /** Returns the shards that this node has joined but in which it knows no leader or finds no local replica. */
+    private Set<String> unheard(Map<String, ShardStatus> open, boolean isMember) {
+        return shards.stream()
+                .map(ReplicaMaintenance::shard)
+                .filter(shard -> {
+                    ShardStatus status = open.get(shard);
+                    boolean isReplica = status != null && isReplica(status);
+                    boolean isLed = isReplica && status.leader().isPresent();
+                    return (isMember || isReplica) && !isLed;
+                })
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isReplica(ShardStatus status) {
+        return status.replicas().contains(self.peerId());
+    }
+
+    private boolean isAll(Map<String, ShardStatus> open, Predicate<ShardStatus> condition) {
+        return open.size() == shards.size() && open.values().stream().allMatch(condition);
+    }
+
+    /** Makes Ratis reconnect to nodes that have become reachable again. */
+    private void welcome(List<NodeInfo> members) {
+        Set<String> there = othersOf(members);
+        there.stream().filter(peer -> !seen.contains(peer)).forEach(links::reconnect);
+        seen = there;
+    }
+
+    /** Opens Ratis connections to the nodes whose votes this node may need. */
+    private void connect(List<NodeInfo> counted) throws IOException {
+        Set<String> there = othersOf(counted);
+        connected.retainAll(there);
+        for (String peer : there) {
+            if (connected.add(peer)) {
+                links.connect(peer);
+            }
+        }
+    }
+
+    private Set<String> othersOf(List<NodeInfo> nodes) {
+        Set<String> others = nodes.stream().map(NodeInfo::peerId).collect(Collectors.toCollection(HashSet::new));
+        others.remove(self.peerId());
+        return others;
+    }
+
+    // --- requests from other nodes, run on the maintenance thread ---
+
+    void setDraining(boolean isDraining) {
+        LOG.log(Level.INFO, isDraining ? "This node is draining" : "This node is no longer draining");
+        announce(self.withDraining(isDraining));
+    }
+
+    /** Records that this node was removed from the cluster, and stops Ratis. */
+    void leave() throws IOException {
+        if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
+            become(identity.get().with(Standing.REMOVED));
+            problem = WAS_REMOVED;
+            LOG.log(Level.WARNING, WAS_REMOVED);
+            shards.forEach(ReplicaMaintenance::nobodyLeads);
+            ratis.close();
+        }
+    }
+
+    // --- called from any thread ---
+
+    NodeInfo self() {
+        return self;
+    }
+
+    boolean isMember() {
+        return identity.filter(known -> known.standing() == Standing.MEMBER).isPresent();
+    }
+
+    /** Returns distinct descriptions of the problems that keep this node from participating in the cluster. */
+    List<String> problems() {
+        if (problem.equals(WAS_REMOVED)) {
+            return List.of(problem);
+        }
+        return Stream.concat(Stream.of(problem, behind), shards.stream().map(ReplicaMaintenance::problem))
+                .filter(text -> !text.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    ClusterStatistics statistics() {
+        return new ClusterStatistics(
+                presentNodes,
+                shards.stream().map(ReplicaMaintenance::statistics).toList(),
+                config.certificates().map(LiveCertificates::end));
+    }
+}

@@ -1,0 +1,480 @@
+package io.mq.cluster.node;
+
+import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.NodeMembership;
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.cluster.KnownLeadership;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.Deadlines;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.overview.NodeReport;
+import io.mq.core.storage.DataDirectory;
+import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.ratis.AdministrationRoute;
+import io.mq.cluster.ratis.DamagedLogException;
+import io.mq.cluster.ratis.ProposalRoute;
+import io.mq.cluster.ratis.RatisConfig;
+import io.mq.cluster.ratis.RatisNode;
+import io.mq.cluster.ratis.ShardMembership;
+import io.mq.cluster.ratis.ShardReplica;
+import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.thread.ClusterThreads;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Connects the broker to its cluster. Creates the cluster components, and receives events from the broker, Ratis and
+ * other nodes. {@link ClusterMaintenance} makes all decisions on a single maintenance thread. Work that can block for long
+ * on the disk or on other nodes runs on separate threads.
+ */
+public final class ClusterNode implements NodeMembership, Closeable {
+
+    private static final Logger LOG = System.getLogger(ClusterNode.class.getName());
+
+    private static final long TICK_MILLIS = 250;
+    private static final long STOP_SECONDS = 5;
+
+    /** Exceeds the combined stop timeouts of the executors, which are stopped one after another. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ClusterConfig config;
+    private final Peers.Connector connector;
+    private final List<KnownLeadership> leaderships;
+    private final ScheduledExecutorService ticks =
+            Executors.newSingleThreadScheduledExecutor(ClusterThreads.named("mq-cluster"));
+    private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
+    private final ClusterAdministrator administrator = new ClusterAdministrator();
+    private final List<ShardReplica> replicas = new ArrayList<>();
+
+    private Set<Long> masterKeys = Set.of();
+    private DataDirectory directory;
+    private Optional<ClusterIdentity> identity;
+    private NodeInfo first;
+    private RatisNode ratis;
+
+    /** The components of each shard. Initially empty, and set before this node connects to other nodes. */
+    private volatile List<ShardComponents> shardComponents = List.of();
+
+    private volatile BrokerStatus status;
+    private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
+
+    /**
+     * Null until this node has connected to the other nodes. The three fields below are set at the same stage of
+     * startup.
+     */
+    private volatile Peers peers;
+
+    private volatile ClusterMaintenance maintenance;
+    private volatile NodeRequestHandler requestHandler;
+    private volatile ForwardedProposals proposals;
+
+    /** The reason why this node was rejected from the cluster, or an empty string. */
+    private volatile String refusal = "";
+
+    private volatile boolean isClosed;
+
+    /** @param connector discovers and connects to the other nodes */
+    public ClusterNode(ClusterConfig config, Peers.Connector connector) {
+        this.config = config;
+        this.connector = connector;
+        this.leaderships =
+                Stream.generate(KnownLeadership::new).limit(config.shards()).toList();
+    }
+
+    // --- called before the shards are open ---
+
+    @Override
+    public String nodeId() {
+        NodeInfo current = first;
+        return current == null ? config.nodeId() : current.nodeId();
+    }
+
+    @Override
+    public void hasMasterKeys(Set<Long> ids) {
+        masterKeys = ids;
+    }
+
+    @Override
+    public int shards() {
+        return config.shards();
+    }
+
+    @Override
+    public RaftLog.Opener log(DataDirectory opened, int shard, LogPosition checkpoint, int entryBytesMax) {
+        if (shard == 0) {
+            prepare(opened, !checkpoint.equals(LogPosition.START), entryBytesMax);
+        }
+        ShardReplica replica = new ShardReplica(ratis, Integer.toString(shard));
+        replicas.add(replica);
+        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
+        Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
+        return ratis.log(replica.shard(), checkpoint, links, route);
+    }
+
+    private void prepare(DataDirectory opened, boolean hasData, int entryBytesMax) {
+        directory = opened;
+        identity = ClusterIdentity.load(opened, config);
+        String givenId = config.nodeId().isEmpty() ? opened.nodeId() : config.nodeId();
+        String nodeId = identity.map(ClusterIdentity::nodeId).orElse(givenId);
+        String peerId = identity.map(ClusterIdentity::peerId).orElseGet(() -> ClusterIdentity.newPeerId(nodeId));
+        first = new NodeInfo(
+                config.addresses(nodeId),
+                peerId,
+                identity.map(ClusterIdentity::cluster),
+                config.address().toString(),
+                config.raft().toString(),
+                hasData,
+                false,
+                true,
+                config.shards(),
+                FeatureLevels.NEWEST,
+                FeatureLevels.FIRST,
+                masterKeys);
+        ratis = new RatisNode(new RatisConfig(
+                peerId,
+                opened.raft(),
+                config.raft().host(),
+                config.raft().port(),
+                entryBytesMax,
+                config.shards(),
+                config.electionTimeout(),
+                config.certificates()));
+    }
+
+    // --- called once the shards are open ---
+
+    @Override
+    public void opened(List<ShardData> shards) throws IOException {
+        shardComponents = IntStream.range(0, shards.size())
+                .mapToObj(shard -> components(shard, shards.get(shard)))
+                .toList();
+        requestHandler = new NodeRequestHandler(
+                shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
+                config.replicationFactor(),
+                new Self());
+        proposals = new ForwardedProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
+        // Connect before starting Ratis, because a node with a duplicate node id must not vote.
+        Peers connected = connect();
+        peers = connected;
+        try {
+            if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
+                ratis.start(identity.get().cluster());
+            }
+        } catch (DamagedLogException e) {
+            connected.close();
+            throw new StartupException(StartupFailure.CORRUPT_DATA, e.getMessage(), e);
+        } catch (IOException | RuntimeException e) {
+            connected.close();
+            throw e;
+        }
+        maintenance = new ClusterMaintenance(config, directory, ratis, shardComponents, connected, first, identity, System::nanoTime);
+        administrator.connected(connected, maintenance::self);
+        var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private ShardComponents components(int shard, ShardData data) {
+        ShardReplica replica = replicas.get(shard);
+        return new ShardComponents(
+                replica,
+                new ShardMembership(ratis, replica),
+                leaderships.get(shard),
+                data,
+                new SnapshotServer(data, System::nanoTime),
+                new SnapshotFetcher(
+                        () -> peers,
+                        replica.shard(),
+                        directory.shard(shard),
+                        data,
+                        config.snapshotBytesPerSecond(),
+                        System::nanoTime),
+                ChecksumMonitor.open(
+                        replica.shard(),
+                        data,
+                        () -> peers,
+                        directory.shard(shard).diverged()));
+    }
+
+    @Override
+    public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
+        status = serving;
+        report = reporting;
+        serving.addProblemsOf(() -> shardComponents.stream()
+                .flatMap(components -> components.checksums().dispute().stream())
+                .toList());
+    }
+
+    private Peers connect() {
+        try {
+            ratis.requireFreePort();
+            return connector.connect(config, first, new Handler());
+        } catch (IOException e) {
+            throw new StartupException(
+                    StartupFailure.ADDRESS_UNAVAILABLE,
+                    "this node cannot listen for cluster traffic at mq.cluster.addr=%s: %s; set an address of this machine where both the port and the next port are free"
+                            .formatted(config.address(), e.getMessage()),
+                    e);
+        }
+    }
+
+    // --- the maintenance thread ---
+
+    private void tick() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            maintenance.step(isWell());
+            shardComponents.forEach(components -> components.snapshotServer().takeBackIdle());
+        } catch (IOException | RuntimeException e) {
+            maintenance.failed(e);
+        }
+    }
+
+    /** Returns whether this node can accept publishes and read all of its stored messages. */
+    private boolean isWell() {
+        BrokerStatus current = status;
+        return current == null
+                || (!current.isDiskFull()
+                        && current.damages() == 0
+                        && current.encryption().isReadable());
+    }
+
+    /** Leaves the cluster because another node has the same node id. */
+    private void leave() {
+        try {
+            peers.close();
+            ratis.close();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "This node did not leave its cluster properly; stop it", e);
+        }
+    }
+
+    private void tickSoon() {
+        soon(() -> {
+            if (maintenance != null) {
+                tick();
+            }
+        });
+    }
+
+    private void soon(Runnable task) {
+        try {
+            ticks.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.log(Level.DEBUG, "Skipped a cluster task because the node is stopping", e);
+        }
+    }
+
+    // --- threads that handle requests from other nodes ---
+
+    private final class Handler implements Peers.Handler {
+
+        @Override
+        public void changed() {
+            tickSoon();
+        }
+
+        @Override
+        public byte[] answer(byte[] request) throws IOException {
+            return requestHandler.answer(NodeRequest.decode(request));
+        }
+
+        @Override
+        public void proposed(byte[] proposal, Consumer<byte[]> answer) {
+            proposals.take(proposal, answer);
+        }
+
+        @Override
+        public void refused(String reason) {
+            LOG.log(Level.ERROR, "This node no longer participates in the cluster: {0}", reason);
+            isClosed = true;
+            refusal = reason;
+            leaderships.forEach(leadership -> leadership.update(false, Optional.empty()));
+            soon(ClusterNode.this::leave);
+        }
+    }
+
+    private final class Self implements NodeRequestHandler.Node {
+
+        @Override
+        public NodeState state() {
+            BrokerStatus current = status;
+            return new NodeState(
+                    current == null ? "" : current.version(),
+                    current == null ? 0 : current.usableDiskBytes(),
+                    Optional.ofNullable(current).map(BrokerStatus::delivery),
+                    current == null ? problems() : current.health().problems(),
+                    shardStates());
+        }
+
+        @Override
+        public NodeReport report() {
+            return report.get();
+        }
+
+        @Override
+        public List<NodeInfo> present() {
+            Peers current = peers;
+            return current == null ? List.of() : current.present();
+        }
+
+        @Override
+        public void setDraining(boolean isDraining) {
+            soon(() -> maintenance.setDraining(isDraining));
+        }
+
+        @Override
+        public void removed(String peerId) {
+            if (peerId.equals(first.peerId())) {
+                soon(this::leave);
+            }
+        }
+
+        private void leave() {
+            try {
+                maintenance.leave();
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "Could not record that this node was removed; the write will be retried", e);
+            }
+        }
+    }
+
+    /** Returns the status of each shard that has a replica on this node. */
+    private Map<String, ShardStatus> shardStates() {
+        Map<String, ShardStatus> states = new TreeMap<>();
+        for (ShardComponents components : shardComponents) {
+            try {
+                if (components.replica().isHere()) {
+                    states.put(components.shard(), components.replica().status());
+                }
+            } catch (IOException e) {
+                LOG.log(Level.DEBUG, "The replica is not available", e);
+            }
+        }
+        return states;
+    }
+
+    // --- called from any thread ---
+
+    @Override
+    public Leadership leadership(int shard) {
+        return leaderships.get(shard);
+    }
+
+    @Override
+    public boolean isMember() {
+        ClusterMaintenance current = maintenance;
+        return refusal.isEmpty() && current != null && current.isMember();
+    }
+
+    @Override
+    public boolean isKnownToAll(int featureLevel) {
+        return isSoForAll(node -> node.knownLevel() >= featureLevel);
+    }
+
+    @Override
+    public boolean isMasterKeyKnownToAll(long masterKeyId) {
+        return isSoForAll(node -> node.masterKeys().contains(masterKeyId));
+    }
+
+    private boolean isSoForAll(Predicate<NodeInfo> predicate) {
+        Peers current = peers;
+        if (current == null) {
+            return false;
+        }
+        // Also check nodes that are still joining, because they would otherwise be rejected later.
+        if (!current.present().stream().allMatch(predicate)) {
+            return false;
+        }
+        Set<String> present = current.present().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        Map<String, ShardStatus> states = shardStates();
+        return states.size() == shardComponents.size()
+                && states.values().stream().allMatch(shard -> present.containsAll(shard.replicas()));
+    }
+
+    @Override
+    public ClusterOperations operations() {
+        return administrator;
+    }
+
+    @Override
+    public Map<String, NodeReport> reportsOfOthers() {
+        return administrator.reportsOfOthers();
+    }
+
+    @Override
+    public ClusterStatistics statistics() {
+        ClusterMaintenance current = maintenance;
+        return current == null ? new ClusterStatistics(0, List.of(), Optional.empty()) : current.statistics();
+    }
+
+    @Override
+    public List<String> problems() {
+        if (!refusal.isEmpty()) {
+            return List.of(refusal);
+        }
+        ClusterMaintenance current = maintenance;
+        return current == null ? List.of("this node is connecting to its cluster") : current.problems();
+    }
+
+    @Override
+    public void drain() {
+        isClosed = true;
+        if (peers != null) {
+            LeadershipHandover.run(
+                    shardComponents.stream().filter(components -> components.replica().isHere()).toList(), peers.present());
+        }
+    }
+
+    /** Disconnects from the cluster. Call this after the broker is closed. */
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        try {
+            Deadlines.run("leaving the cluster", LEAVE_TIMEOUT, this::disconnect);
+        } finally {
+            if (ratis != null) {
+                ratis.close();
+            }
+        }
+    }
+
+    private void disconnect() throws IOException {
+        administrator.close();
+        ClusterThreads.stop(ticks, STOP_SECONDS);
+        if (peers != null) {
+            peers.close();
+        }
+        ClusterThreads.stop(snapshots, STOP_SECONDS);
+        shardComponents.forEach(components -> components.snapshotServer().close());
+        if (proposals != null) {
+            proposals.close();
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.mq.cluster.node;
+
+import io.mq.cluster.placement.LeaderPlacement;
+import io.mq.cluster.placement.Nomination;
+import io.mq.cluster.placement.ShardReplicas;
+import io.mq.cluster.ratis.LogEnd;
+import io.mq.cluster.ratis.ShardStatus;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The cluster coordinator's leader placement. Nominates a new leader for a shard whose leader is unreachable, draining
+ * or unhealthy. Acts only while this node is first in the view and a majority of the shard's voters is reachable.
+ *
+ * <p>A nomination is only a request, and Raft still decides the election. Two coordinators on opposite sides of a
+ * network partition are therefore harmless.
+ *
+ * <p>Confined to one thread, which may block on other nodes.
+ */
+final class LeaderCoordinator {
+
+    private static final Logger LOG = System.getLogger(LeaderCoordinator.class.getName());
+
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** The delay before a leadership transfer that has not happened is requested again. */
+    private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
+
+    /**
+     * The minimum time between elections that the coordinator triggers in one shard. Without it, two nodes that cannot
+     * reach each other, but can both reach a third, would depose each other's leaders forever.
+     */
+    private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
+
+    private final Peers peers;
+    private final LongSupplier nanoClock;
+
+    /** The request history by shard name. */
+    private final Map<String, Asked> asked = new HashMap<>();
+
+    /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
+    private static final class Asked {
+
+        /** The term in which the coordinator last triggered an election. It triggers at most one per term. */
+        private long stoodTerm = -1;
+
+        private long handoverNanos;
+        private long stoodNanos;
+
+        /** Backdates both timestamps, so that the first requests are not delayed. */
+        Asked(long nowNanos) {
+            this.handoverNanos = nowNanos - HANDOVER_INTERVAL.toNanos();
+            this.stoodNanos = nowNanos - ELECTION_REQUEST_INTERVAL.toNanos();
+        }
+    }
+
+    LeaderCoordinator(Peers peers, LongSupplier nanoClock) {
+        this.peers = peers;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Requests any leader changes that are needed. Skips shards without a reachable majority.
+     *
+     * @param present the reachable nodes
+     * @param shards this node's view of each shard, by shard name
+     */
+    void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
+        if (!isCoordinator(self, present)) {
+            return;
+        }
+        List<ShardReplicas> able = shards.entrySet().stream()
+                .filter(shard -> isMajority(voters(present, shard.getValue()), shard.getValue()))
+                .map(shard -> new ShardReplicas(
+                        shard.getKey(),
+                        new TreeSet<>(shard.getValue().voters()),
+                        shard.getValue().leader()))
+                .toList();
+        Set<String> there = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        Set<String> unfit = present.stream()
+                .filter(node -> !node.mayLead())
+                .map(NodeInfo::peerId)
+                .collect(Collectors.toSet());
+        for (Nomination nomination : LeaderPlacement.nominate(there, unfit, able)) {
+            nominate(nomination, present, shards.get(nomination.shard()));
+        }
+    }
+
+    static boolean isCoordinator(String self, List<NodeInfo> present) {
+        return !present.isEmpty() && present.get(0).nodeId().equals(self);
+    }
+
+    private static boolean isMajority(List<NodeInfo> voters, ShardStatus shard) {
+        return voters.size() > shard.voters().size() / 2;
+    }
+
+    private static List<NodeInfo> voters(List<NodeInfo> present, ShardStatus shard) {
+        return present.stream()
+                .filter(node -> shard.voters().contains(node.peerId()))
+                .toList();
+    }
+
+    private void nominate(Nomination nomination, List<NodeInfo> present, ShardStatus shard) {
+        Asked past = asked.computeIfAbsent(nomination.shard(), name -> new Asked(nanoClock.getAsLong()));
+        String leader = shard.leader().orElse("");
+        if (nomination.isHandover()) {
+            handOver(nomination, leader, present, past);
+        } else if (!leader.isEmpty()) {
+            replace(nomination.shard(), leader, shard.term(), voters(present, shard), past);
+        }
+    }
+
+    private void handOver(Nomination nomination, String leader, List<NodeInfo> present, Asked past) {
+        long now = nanoClock.getAsLong();
+        if (now - past.handoverNanos < HANDOVER_INTERVAL.toNanos()) {
+            return;
+        }
+        past.handoverNanos = now;
+        present.stream()
+                .filter(node -> node.peerId().equals(leader))
+                .findFirst()
+                .ifPresent(node -> {
+                    LOG.log(
+                            Level.INFO,
+                            "Asking node {0} to transfer leadership of shard {1} to {2}",
+                            node.nodeId(),
+                            nomination.shard(),
+                            nomination.node());
+                    ask(
+                            peers,
+                            node,
+                            new NodeRequest.HandOver(nomination.shard(), nomination.node()),
+                            HANDOVER_INTERVAL);
+                });
+    }
+
+    /**
+     * Asks the voter with the most up-to-date log to start an election, since all others can vote for it. Does nothing
+     * if that voter is unhealthy.
+     */
+    private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, Asked past) {
+        long now = nanoClock.getAsLong();
+        if (term == past.stoodTerm || now - past.stoodNanos < ELECTION_REQUEST_INTERVAL.toNanos()) {
+            return;
+        }
+        past.stoodTerm = term;
+        past.stoodNanos = now;
+        Map<NodeInfo, LogEnd> ends = new HashMap<>();
+        NodePoll.of(peers, voters, new NodeRequest.AskState(), PATIENCE, NodeState::decode)
+                .forEach((node, state) -> state.shard(shard).ifPresent(replica -> ends.put(node, replica.end())));
+        ends.entrySet().stream()
+                .max(Map.Entry.<NodeInfo, LogEnd>comparingByValue()
+                        .thenComparing(each -> each.getKey().mayLead()))
+                .map(Map.Entry::getKey)
+                .filter(NodeInfo::isFit)
+                .ifPresent(best -> {
+                    LOG.log(
+                            Level.INFO,
+                            "The leader {0} of shard {1} is unreachable; asking node {2} to start an election",
+                            formerLeader,
+                            shard,
+                            best.nodeId());
+                    ask(peers, best, new NodeRequest.StartElection(shard, formerLeader), PATIENCE);
+                });
+    }
+
+    /** Sends a request to a node without waiting. A failure is only logged. */
+    static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration patience) {
+        var unused = peers.ask(node.nodeId(), request.encoded(), patience).exceptionally(e -> {
+            LOG.log(Level.INFO, "The request to node {0} failed: {1}", node.nodeId(), e.getMessage());
+            return null;
+        });
+    }
+}

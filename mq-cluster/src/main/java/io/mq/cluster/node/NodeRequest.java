@@ -1,0 +1,230 @@
+package io.mq.cluster.node;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** A request from one node to another. It is encoded as a type byte followed by the request's fields. */
+sealed interface NodeRequest {
+
+    /** Requests the node's state. The response is a {@link NodeState}. */
+    record AskState() implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(1);
+        }
+    }
+
+    /**
+     * Asks a shard's leader to add the sender as a replica. Other nodes respond with an error. The response is empty.
+     */
+    record Join(String shard, String peerId, String raftAddress) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(2);
+            out.writeUTF(shard);
+            out.writeUTF(peerId);
+            out.writeUTF(raftAddress);
+        }
+    }
+
+    /** Asks a replica to start an election, because the shard's leader is gone or unfit. The response is empty. */
+    record StartElection(String shard, String formerLeader) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(3);
+            out.writeUTF(shard);
+            out.writeUTF(formerLeader);
+        }
+    }
+
+    /** Opens a snapshot of a shard for transfer. The response is a {@link SnapshotOffer}. */
+    record OpenSnapshot(String shard) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(4);
+            out.writeUTF(shard);
+        }
+    }
+
+    /** Reads a byte range of one piece of an open snapshot. The response contains the bytes. */
+    record ReadSnapshot(String shard, long snapshot, int piece, long offset, int bytesMax) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(5);
+            out.writeUTF(shard);
+            out.writeLong(snapshot);
+            out.writeInt(piece);
+            out.writeLong(offset);
+            out.writeInt(bytesMax);
+        }
+    }
+
+    /** Releases an open snapshot. The response is empty. */
+    record CloseSnapshot(String shard, long snapshot) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(6);
+            out.writeUTF(shard);
+            out.writeLong(snapshot);
+        }
+    }
+
+    /** Starts or stops draining the node. A draining node gives up leadership of all shards. The response is empty. */
+    record SetDraining(boolean isDraining) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(7);
+            out.writeBoolean(isDraining);
+        }
+    }
+
+    /** Asks a shard's leader to transfer leadership to a replica. The empty response is sent after the transfer. */
+    record HandOver(String shard, String peerId) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(8);
+            out.writeUTF(shard);
+            out.writeUTF(peerId);
+        }
+    }
+
+    /** Asks a shard's leader to remove a replica. The empty response is sent after the change is committed. */
+    record Remove(String shard, String peerId) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(9);
+            out.writeUTF(shard);
+            out.writeUTF(peerId);
+        }
+    }
+
+    /** Notifies a node that its replicas were removed. The response is empty. */
+    record Removed(String peerId) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(10);
+            out.writeUTF(peerId);
+        }
+    }
+
+    /**
+     * Asks a shard's leader to promote an observer, demote a voter, or both. The empty response is sent after the
+     * change is committed.
+     */
+    record ChangeVoters(String shard, Optional<String> promoted, Optional<String> demoted) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(11);
+            out.writeUTF(shard);
+            out.writeUTF(promoted.orElse(""));
+            out.writeUTF(demoted.orElse(""));
+        }
+
+        private static ChangeVoters read(DataInput in) throws IOException {
+            return new ChangeVoters(in.readUTF(), peer(in.readUTF()), peer(in.readUTF()));
+        }
+
+        private static Optional<String> peer(String text) {
+            return Optional.of(text).filter(name -> !name.isEmpty());
+        }
+    }
+
+    /** Asks a shard's leader to raise the feature level. The empty response is sent after the change is committed. */
+    record RaiseLevel(String shard, int level) implements NodeRequest {
+
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(12);
+            out.writeUTF(shard);
+            out.writeInt(level);
+        }
+    }
+
+    /** Requests the node's local statistics. The response is a {@link io.mq.core.overview.NodeReport}. */
+    record AskReport() implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(13);
+        }
+    }
+
+    /**
+     * Requests a replica's state checksums. Requires feature level 8. {@link ChecksumMonitor#encode} defines the
+     * response.
+     */
+    record AskChecksums(String shard) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(14);
+            out.writeUTF(shard);
+        }
+    }
+
+    void writeTo(DataOutput out) throws IOException;
+
+    default byte[] encoded() {
+        return bytes(this::writeTo);
+    }
+
+    /** @throws IOException if this version does not know the request type */
+    static NodeRequest decode(byte[] bytes) throws IOException {
+        DataInput in = input(bytes);
+        int kind = in.readByte();
+        return switch (kind) {
+            case 1 -> new AskState();
+            case 2 -> new Join(in.readUTF(), in.readUTF(), in.readUTF());
+            case 3 -> new StartElection(in.readUTF(), in.readUTF());
+            case 4 -> new OpenSnapshot(in.readUTF());
+            case 5 -> new ReadSnapshot(in.readUTF(), in.readLong(), in.readInt(), in.readLong(), in.readInt());
+            case 6 -> new CloseSnapshot(in.readUTF(), in.readLong());
+            case 7 -> new SetDraining(in.readBoolean());
+            case 8 -> new HandOver(in.readUTF(), in.readUTF());
+            case 9 -> new Remove(in.readUTF(), in.readUTF());
+            case 10 -> new Removed(in.readUTF());
+            case 11 -> ChangeVoters.read(in);
+            case 12 -> new RaiseLevel(in.readUTF(), in.readInt());
+            case 13 -> new AskReport();
+            case 14 -> new AskChecksums(in.readUTF());
+            default ->
+                throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
+        };
+    }
+
+    /** Writes the fields of a request or response. */
+    @FunctionalInterface
+    interface Fields {
+        void writeTo(DataOutput out) throws IOException;
+    }
+
+    static byte[] bytes(Fields fields) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            fields.writeTo(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static DataInputStream input(byte[] bytes) {
+        return new DataInputStream(new ByteArrayInputStream(bytes));
+    }
+}

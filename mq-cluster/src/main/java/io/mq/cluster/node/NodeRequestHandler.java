@@ -1,0 +1,174 @@
+package io.mq.cluster.node;
+
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.overview.NodeReport;
+import io.mq.cluster.ratis.ShardMembership;
+import io.mq.cluster.ratis.ShardStatus;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Handles requests from other nodes. Thread-safe. A request may block on the disk or on other nodes. */
+final class NodeRequestHandler {
+
+    private static final Logger LOG = System.getLogger(NodeRequestHandler.class.getName());
+
+    private static final byte[] NOTHING = {};
+
+    private static final long AGREEMENT_SECONDS = 10;
+
+    private final Map<String, ShardComponents> shardComponents;
+    private final int replicationFactor;
+    private final Node node;
+
+    /** The operations that concern the whole node rather than one shard. */
+    interface Node {
+
+        NodeState state();
+
+        NodeReport report();
+
+        /** Returns the nodes in this node's view. */
+        List<NodeInfo> present();
+
+        void setDraining(boolean isDraining);
+
+        /** Called when the replicas with this peer id have been removed from the cluster. */
+        void removed(String peerId);
+    }
+
+    /**
+     * @param shardComponents the components of each shard, by shard name
+     * @param replicationFactor the desired number of voters per shard
+     */
+    NodeRequestHandler(Map<String, ShardComponents> shardComponents, int replicationFactor, Node node) {
+        this.shardComponents = Map.copyOf(shardComponents);
+        this.replicationFactor = replicationFactor;
+        this.node = node;
+    }
+
+    byte[] answer(NodeRequest request) throws IOException {
+        if (request instanceof NodeRequest.AskState) {
+            return node.state().encoded();
+        } else if (request instanceof NodeRequest.AskReport) {
+            return node.report().encoded();
+        } else if (request instanceof NodeRequest.AskChecksums ask) {
+            return ChecksumMonitor.encode(
+                    components(ask.shard()).data().state().checksum().samples());
+        } else if (request instanceof NodeRequest.OpenSnapshot open) {
+            return components(open.shard()).snapshotServer().serve().encoded();
+        } else if (request instanceof NodeRequest.ReadSnapshot read) {
+            return components(read.shard()).snapshotServer().read(read);
+        } else if (request instanceof NodeRequest.CloseSnapshot close) {
+            components(close.shard()).snapshotServer().takeBack(close.snapshot());
+        } else if (request instanceof NodeRequest.Join join) {
+            add(join);
+        } else if (request instanceof NodeRequest.StartElection stand) {
+            startElection(stand);
+        } else if (request instanceof NodeRequest.SetDraining set) {
+            node.setDraining(set.isDraining());
+        } else if (request instanceof NodeRequest.HandOver handOver) {
+            requireLead(handOver.shard());
+            await(membership(handOver.shard()).transfer(handOver.peerId()));
+        } else if (request instanceof NodeRequest.ChangeVoters change) {
+            requireLead(change.shard());
+            await(membership(change.shard()).changeVoters(change.promoted(), change.demoted()));
+        } else if (request instanceof NodeRequest.Remove remove) {
+            requireLead(remove.shard());
+            await(membership(remove.shard()).remove(remove.peerId()));
+        } else if (request instanceof NodeRequest.RaiseLevel raise) {
+            requireLead(raise.shard());
+            await(components(raise.shard())
+                    .data()
+                    .journal()
+                    .submit(new RaiseLevelCommand(raise.level()))
+                    .thenAccept(level -> {}));
+        } else if (request instanceof NodeRequest.Removed removed) {
+            node.removed(removed.peerId());
+        }
+        return NOTHING;
+    }
+
+    private ShardComponents components(String shard) throws IOException {
+        ShardComponents components = shardComponents.get(shard);
+        if (components == null) {
+            throw new IOException("this node has no shard %s".formatted(shard));
+        }
+        return components;
+    }
+
+    private ShardMembership membership(String shard) throws IOException {
+        return components(shard).membership();
+    }
+
+    private ShardStatus requireLead(String shard) throws IOException {
+        ShardStatus status = components(shard).replica().status();
+        if (!status.isLeading()) {
+            throw new IOException("this node does not lead shard %s".formatted(shard));
+        }
+        return status;
+    }
+
+    private static void await(CompletableFuture<Void> agreement) throws IOException {
+        try {
+            agreement.get(AGREEMENT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().getMessage(), e.getCause());
+        } catch (TimeoutException e) {
+            throw new IOException("the replicas have not agreed within %d s".formatted(AGREEMENT_SECONDS), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    /**
+     * Adds a joining replica. If the node already has a replica under another peer id, it has lost its data, and the
+     * old replica is replaced.
+     */
+    private void add(NodeRequest.Join join) throws IOException {
+        ShardStatus status = requireLead(join.shard());
+        requireKnownLevel(join);
+        String nodeId = ClusterIdentity.nodeOf(join.peerId());
+        Optional<String> lost = status.replicas().stream()
+                .filter(peer -> !peer.equals(join.peerId())
+                        && ClusterIdentity.nodeOf(peer).equals(nodeId))
+                .findFirst();
+        var unused = membership(join.shard())
+                .add(join.peerId(), join.raftAddress(), lost, replicationFactor)
+                .exceptionally(e -> {
+                    LOG.log(Level.DEBUG, "Node {0} was not added: {1}", nodeId, e.getMessage());
+                    return null;
+                });
+    }
+
+    /**
+     * Rejects a node that does not support the shard's feature level. Its replica would stop at an unknown command,
+     * which could cost the shard its majority.
+     */
+    private void requireKnownLevel(NodeRequest.Join join) throws IOException {
+        int level = components(join.shard()).data().state().level().level();
+        for (NodeInfo joining : node.present()) {
+            if (joining.peerId().equals(join.peerId()) && joining.knownLevel() < level) {
+                throw new IOException(joining.whyTooOld(level));
+            }
+        }
+    }
+
+    /**
+     * Starts an election only if this node also sees the leader as unreachable or unhealthy. An election would depose a
+     * healthy leader.
+     */
+    private void startElection(NodeRequest.StartElection stand) throws IOException {
+        if (node.present().stream().noneMatch(each -> each.peerId().equals(stand.formerLeader()) && each.isFit())) {
+            membership(stand.shard()).startElection(stand.formerLeader());
+        }
+    }
+}

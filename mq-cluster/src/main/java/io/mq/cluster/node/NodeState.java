@@ -1,0 +1,70 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.ClusterDescription.Delivery;
+import io.mq.core.message.ModifiedUtf8;
+import io.mq.cluster.ratis.ShardStatus;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A node's current state, sent in response to {@link NodeRequest.AskState}.
+ *
+ * @param version the node's mq version
+ * @param usableDiskBytes the disk space that is still available
+ * @param delivery the node's delivery statistics; empty if its version is too old to send them
+ * @param problems descriptions of the node's problems, for the operator
+ * @param shards the status of each of the node's replicas, by shard name
+ */
+record NodeState(
+        String version,
+        long usableDiskBytes,
+        Optional<Delivery> delivery,
+        List<String> problems,
+        Map<String, ShardStatus> shards) {
+
+    Optional<ShardStatus> shard(String name) {
+        return Optional.ofNullable(shards.get(name));
+    }
+
+    byte[] encoded() {
+        return NodeRequest.bytes(out -> {
+            out.writeUTF(version);
+            out.writeLong(usableDiskBytes);
+            out.writeInt(problems.size());
+            for (String problem : problems) {
+                out.writeUTF(problem.substring(0, Math.min(problem.length(), ModifiedUtf8.SAFE_CHARS_MAX)));
+            }
+            out.writeInt(shards.size());
+            for (Map.Entry<String, ShardStatus> shard : shards.entrySet()) {
+                out.writeUTF(shard.getKey());
+                shard.getValue().encode(out);
+            }
+            if (delivery.isPresent()) {
+                out.writeInt(delivery.get().subscriptions());
+                out.writeLong(delivery.get().messagesPerSecond());
+            }
+        });
+    }
+
+    static NodeState decode(byte[] bytes) throws IOException {
+        DataInputStream in = NodeRequest.input(bytes);
+        String version = in.readUTF();
+        long usableDiskBytes = in.readLong();
+        List<String> problems = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            problems.add(in.readUTF());
+        }
+        Map<String, ShardStatus> shards = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            shards.put(in.readUTF(), ShardStatus.decode(in));
+        }
+        Optional<Delivery> delivery =
+                in.available() == 0 ? Optional.empty() : Optional.of(new Delivery(in.readInt(), in.readLong()));
+        return new NodeState(version, usableDiskBytes, delivery, problems, shards);
+    }
+}

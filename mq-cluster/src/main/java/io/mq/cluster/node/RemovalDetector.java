@@ -1,0 +1,77 @@
+package io.mq.cluster.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Detects that this node was removed from the cluster while it was unreachable. No leader contacts a removed node, so
+ * this node polls the other nodes whenever one of its shards has no known leader. Confined to one thread.
+ */
+final class RemovalDetector {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private final Peers peers;
+    private final LongSupplier nanoClock;
+
+    private long askedNanos;
+
+    /** Set by the threads that deliver responses. */
+    private volatile boolean isRemoved;
+
+    RemovalDetector(Peers peers, LongSupplier nanoClock) {
+        this.peers = peers;
+        this.nanoClock = nanoClock;
+        this.askedNanos = nanoClock.getAsLong();
+    }
+
+    /**
+     * Polls the other nodes if a poll is due. The result appears later in {@link #isRemoved}.
+     *
+     * @param unheard the shards that this node has joined but in which it knows no leader
+     */
+    void step(NodeInfo self, List<NodeInfo> members, Set<String> unheard) {
+        long now = nanoClock.getAsLong();
+        if (unheard.isEmpty() || now - askedNanos < INTERVAL.toNanos()) {
+            return;
+        }
+        askedNanos = now;
+        byte[] question = new NodeRequest.AskState().encoded();
+        for (NodeInfo member : members) {
+            if (!member.nodeId().equals(self.nodeId())) {
+                var unused = peers.ask(member.nodeId(), question, PATIENCE)
+                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenAccept(answer -> {
+                            if (saysRemoved(answer, self.peerId(), unheard)) {
+                                isRemoved = true;
+                            }
+                        });
+            }
+        }
+    }
+
+    /**
+     * Returns whether a response proves the removal. Only a leader with a committed configuration is trusted, because
+     * an uncommitted change may still be undone.
+     */
+    private static boolean saysRemoved(byte[] answer, String peerId, Set<String> unheard) {
+        try {
+            NodeState state = NodeState.decode(answer);
+            return unheard.stream()
+                    .flatMap(name -> state.shard(name).stream())
+                    .filter(shard -> shard.isLeading() && shard.isSettled())
+                    .anyMatch(shard -> !shard.replicas().contains(peerId));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
+    }
+}

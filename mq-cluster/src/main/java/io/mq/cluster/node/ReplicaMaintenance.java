@@ -1,0 +1,323 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.ClusterDescription.Role;
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.error.Deadlines;
+import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.ratis.ShardReplica.Progress;
+import io.mq.cluster.ratis.ShardStatus;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The maintenance task for this node's replica of one shard. Creates the replica, has it added to the Raft group,
+ * checks its health and tracks the leader.
+ *
+ * <p>Confined to one thread, except for the status methods.
+ */
+final class ReplicaMaintenance {
+
+    private static final Logger LOG = System.getLogger(ReplicaMaintenance.class.getName());
+
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long a promoted replica may take to start voting before its log is reopened. */
+    private static final Duration VOTE_WITHIN = Duration.ofSeconds(2);
+
+    /** How long after a leader has left the view its earlier messages may still arrive. */
+    private static final Duration UNDER_WAY = Duration.ofMillis(100);
+
+    private static final String LOG_HAS_ENDED =
+            "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy, or start it with an empty data directory";
+
+    private static final String CATCHING_UP = "this node is catching up on messages that were published while it was offline";
+
+    private static final String STALLED =
+            "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
+
+    private final ShardComponents components;
+    private final Peers peers;
+    private final LongSupplier nanoClock;
+    private final ApplyStallDetector stall;
+
+    /** The addresses of all members seen since startup, by peer id. */
+    private final Map<String, NodeAddresses> met = new HashMap<>();
+
+    /** The last time at which this replica was not waiting for a promotion to take effect. */
+    private long votingNanos;
+
+    /** The latest term whose leader was in the JGroups view. */
+    private long seenTerm = -1;
+
+    /** The time at which the leader of {@link #seenTerm} left the view. Empty while that leader is in the view. */
+    private OptionalLong lostNanos = OptionalLong.empty();
+
+    /**
+     * Whether this replica has caught up at least once since startup. The node is not ready until then, so a rolling
+     * restart does not stop the next node too early.
+     */
+    private boolean isUpToDate;
+
+    /** The reason why this replica must not lead or become a voter. Empty if it is healthy. */
+    private Optional<String> whyUnfit = Optional.empty();
+
+    private boolean isStalled;
+
+    private volatile String problem = "";
+    private volatile long term = -1;
+    private volatile Role role = Role.ABSENT;
+    private final AtomicLong elections = new AtomicLong();
+
+    ReplicaMaintenance(ShardComponents components, Peers peers, LongSupplier nanoClock) {
+        this.components = components;
+        this.peers = peers;
+        this.nanoClock = nanoClock;
+        this.stall = new ApplyStallDetector(nanoClock);
+        this.votingNanos = nanoClock.getAsLong();
+    }
+
+    String shard() {
+        return components.shard();
+    }
+
+    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
+    boolean isHere() {
+        return components.replica().isHere();
+    }
+
+    /** Returns the shard's feature level according to the entries that this node has applied. */
+    int featureLevel() {
+        return components.data().state().level().level();
+    }
+
+    void begin(Standing standing) throws IOException {
+        if (standing == Standing.FORMING) {
+            components.replica().form();
+        } else {
+            components.replica().await();
+        }
+    }
+
+    /**
+     * Runs one maintenance step.
+     *
+     * @param members the reachable nodes of this cluster
+     * @return the shard's status as this replica sees it, or empty if the Raft log is closed
+     */
+    Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
+        // Do not reopen a stalled replica's open log. Closing it would block until all committed entries are applied.
+        if (!isStalled || !components.replica().isOpen()) {
+            reopenWhereDue();
+        }
+        if (!components.replica().isOpen()) {
+            problem = LOG_HAS_ENDED;
+            whyUnfit = Optional.of(problem);
+            nobodyLeads();
+            return Optional.empty();
+        }
+        ShardStatus status = components.replica().status();
+        if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
+            askToJoin(self, members);
+        }
+        components.checksums().step(self, members, status.replicas());
+        Optional<String> whyStalled = whyStalled();
+        isStalled = whyStalled.isPresent();
+        whyUnfit = whyStalled.or(components.checksums()::whyDiverged);
+        refresh(self, members, status);
+        if (!isFit() && status.roleOf(self.peerId()) == Role.LEADER) {
+            askForSuccessor(self, members, status);
+        }
+        return Optional.of(status);
+    }
+
+    boolean isFit() {
+        return whyUnfit.isEmpty();
+    }
+
+    private Optional<String> whyStalled() throws IOException {
+        Progress progress = components.replica().progress();
+        // No entries are applied while a snapshot is being fetched, which is not a stall.
+        if (!stall.isStalled(progress) || isBehind()) {
+            return Optional.empty();
+        }
+        String why = STALLED.formatted(shard(), progress.appliedIndex());
+        if (!why.equals(problem)) {
+            LOG.log(Level.ERROR, "{0}\n{1}", why, Deadlines.threadDump());
+        }
+        return Optional.of(why);
+    }
+
+    /**
+     * Makes an unhealthy leader give up leadership by asking a healthy, caught-up voter to start an election.
+     *
+     * <p>A leadership transfer would not work, because Ratis requires the leader to have applied its first entry, which
+     * a stalled leader never does. A leader that merely steps down usually wins again, because its election timer
+     * expires before those of its followers.
+     */
+    private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
+        successor(members, status)
+                .ifPresent(node ->
+                        LeaderCoordinator.ask(peers, node, new NodeRequest.StartElection(shard(), self.peerId()), ASK_TIMEOUT));
+    }
+
+    /** Returns an eligible voter that has the leader's whole log. A lagging voter could not win the election. */
+    static Optional<NodeInfo> successor(List<NodeInfo> members, ShardStatus status) {
+        Map<String, Long> lags = status.lags();
+        return members.stream()
+                .filter(node -> node.mayLead() && status.voters().contains(node.peerId()))
+                .filter(node -> lags.getOrDefault(node.peerId(), Long.MAX_VALUE) == 0)
+                .findFirst();
+    }
+
+    /**
+     * Returns whether this replica won an election although it has diverged. Such a leader serves no clients, unless it
+     * is the only voter.
+     */
+    private boolean isBarredLeader(ShardStatus status) {
+        return status.isLeading()
+                && status.voters().size() > 1
+                && components.checksums().whyDiverged().isPresent();
+    }
+
+    private void reopenWhereDue() throws IOException {
+        if (components.fetcher().isFetching()) {
+            return;
+        }
+        long now = nanoClock.getAsLong();
+        if (!components.replica().isVoterByNameOnly()) {
+            votingNanos = now;
+        }
+        Optional<String> why = components.replica().whyToReopen();
+        if (why.isEmpty() && now - votingNanos > VOTE_WITHIN.toNanos()) {
+            why = Optional.of("the replica has become a voter");
+        }
+        if (why.isPresent()) {
+            LOG.log(Level.INFO, "Reopening the Raft log of shard {0}: {1}", shard(), why.get());
+            votingNanos = nanoClock.getAsLong();
+            components.replica().reopen();
+        }
+    }
+
+    private void askToJoin(NodeInfo self, List<NodeInfo> members) {
+        byte[] request = new NodeRequest.Join(shard(), self.peerId(), self.raftAddress()).encoded();
+        for (NodeInfo member : members) {
+            if (!member.nodeId().equals(self.nodeId())) {
+                var unused = peers.ask(member.nodeId(), request, ASK_TIMEOUT).exceptionally(e -> {
+                    LOG.log(Level.DEBUG, "This replica has not been added yet: {0}", e.getMessage());
+                    return null;
+                });
+            }
+        }
+    }
+
+    private void refresh(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
+        members.forEach(member -> met.put(member.peerId(), member.addresses()));
+        Optional<NodeAddresses> leader = status.leader().isEmpty()
+                ? Optional.empty()
+                : addressesOf(status.leader().get(), status.term(), members);
+        if (whyUnfit.isPresent()) {
+            problem = whyUnfit.get();
+        } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
+            problem = "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress"
+                    .formatted(nodes(status));
+        } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
+            problem = "this node is fetching the cluster's data before it becomes a member";
+        } else {
+            isUpToDate = isUpToDate || components.replica().isUpToDate();
+            problem = isUpToDate ? "" : CATCHING_UP;
+        }
+        if (term >= 0 && status.term() > term) {
+            elections.incrementAndGet();
+        }
+        term = status.term();
+        role = status.roleOf(self.peerId());
+        boolean isBarred = isBarredLeader(status);
+        if (components.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
+            LOG.log(
+                    Level.INFO,
+                    "Shard {0}, term {1}: {2} leads",
+                    shard(),
+                    Long.toString(term),
+                    status.leader().orElse("nobody"));
+        }
+    }
+
+    /**
+     * Returns the leader's addresses, or empty if the leader appears to have failed. A leader outside the JGroups view
+     * still counts as alive if it was elected, or has contacted this replica, since leaving the view. The cluster
+     * coordinator defines the view, and may be the only node that has lost contact with the leader.
+     */
+    private Optional<NodeAddresses> addressesOf(String leader, long itsTerm, List<NodeInfo> members)
+            throws IOException {
+        if (members.stream().anyMatch(member -> member.peerId().equals(leader))) {
+            seenTerm = itsTerm;
+            lostNanos = OptionalLong.empty();
+        } else if (itsTerm <= seenTerm) {
+            long now = nanoClock.getAsLong();
+            if (lostNanos.isEmpty()) {
+                lostNanos = OptionalLong.of(now);
+            }
+            Duration lost = Duration.ofNanos(now - lostNanos.getAsLong());
+            if (components.replica().sinceLeaderWasHeard().compareTo(lost.minus(UNDER_WAY)) >= 0) {
+                return Optional.empty();
+            }
+        }
+        return Optional.ofNullable(met.get(leader));
+    }
+
+    private static String nodes(ShardStatus status) {
+        return status.voters().stream().map(ClusterIdentity::nodeOf).collect(Collectors.joining(", "));
+    }
+
+    void nobodyLeads() {
+        role = Role.ABSENT;
+        components.leadership().update(false, Optional.empty());
+    }
+
+    // --- called from any thread ---
+
+    /** Returns the problem that keeps this node from participating in the shard, or an empty string. */
+    String problem() {
+        return problem;
+    }
+
+    /** Returns whether this node is fetching a snapshot of the shard. */
+    boolean isBehind() {
+        return components.fetcher().isFetching();
+    }
+
+    ClusterStatistics.Shard statistics() {
+        Map<String, Long> lags = new HashMap<>();
+        try {
+            components.replica()
+                    .status()
+                    .lags()
+                    .forEach((peer, lag) -> lags.merge(ClusterIdentity.nodeOf(peer), lag, Long::max));
+        } catch (IOException | RuntimeException e) {
+            LOG.log(Level.DEBUG, "The replica is not available", e);
+        }
+        return new ClusterStatistics.Shard(
+                shard(),
+                role,
+                term,
+                elections.get(),
+                lags,
+                components.fetcher().taken(),
+                components.fetcher().failed(),
+                components.fetcher().bytesReceived(),
+                components.snapshotServer().bytesSent(),
+                components.checksums().confirmedIndex(),
+                components.checksums().mismatchIndex());
+    }
+}

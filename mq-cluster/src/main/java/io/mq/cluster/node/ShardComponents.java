@@ -1,0 +1,31 @@
+package io.mq.cluster.node;
+
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.KnownLeadership;
+import io.mq.cluster.ratis.ShardMembership;
+import io.mq.cluster.ratis.ShardReplica;
+
+/**
+ * The components that this node has for one shard.
+ *
+ * @param replica this node's replica
+ * @param membership changes the shard's replicas and leader
+ * @param leadership publishes the current leader to the broker
+ * @param data the state and storage to which the replica applies entries
+ * @param snapshotServer serves snapshots to other nodes
+ * @param fetcher fetches snapshots from other nodes
+ * @param checksums compares the replica's state with the other replicas
+ */
+record ShardComponents(
+        ShardReplica replica,
+        ShardMembership membership,
+        KnownLeadership leadership,
+        ShardData data,
+        SnapshotServer snapshotServer,
+        SnapshotFetcher fetcher,
+        ChecksumMonitor checksums) {
+
+    String shard() {
+        return replica.shard();
+    }
+}

@@ -1,0 +1,118 @@
+package io.mq.cluster.node;
+
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.checkpoint.OutgoingSnapshot;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Serves snapshots of a shard to other nodes, and deletes snapshots that are no longer being read. Thread-safe. */
+final class SnapshotServer implements Closeable {
+
+    private static final Logger LOG = System.getLogger(SnapshotServer.class.getName());
+
+    /** A snapshot that is not read for this long is considered abandoned. */
+    private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+
+    /**
+     * How long a released snapshot stays open. This keeps the entries after it in the Raft log until Ratis learns that
+     * the follower has installed it.
+     */
+    private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
+
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final ShardData data;
+    private final LongSupplier nanoClock;
+    private final Map<Long, ServedSnapshot> served = new ConcurrentHashMap<>();
+    private final AtomicLong bytesSent = new AtomicLong();
+
+    private static final class ServedSnapshot {
+        private final OutgoingSnapshot snapshot;
+        private volatile long usedNanos;
+        private volatile boolean isReturned;
+
+        ServedSnapshot(OutgoingSnapshot snapshot, long nowNanos) {
+            this.snapshot = snapshot;
+            this.usedNanos = nowNanos;
+        }
+    }
+
+    SnapshotServer(ShardData data, LongSupplier nanoClock) {
+        this.data = data;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Opens a snapshot for another node. Takes a new checkpoint first if there is enough disk space. */
+    SnapshotOffer serve() throws IOException {
+        var unused = data.checkpoint();
+        OutgoingSnapshot snapshot = data.checkpointer().openSnapshot();
+        served.put(snapshot.number(), new ServedSnapshot(snapshot, nanoClock.getAsLong()));
+        return new SnapshotOffer(snapshot.number(), snapshot.pieces());
+    }
+
+    byte[] read(NodeRequest.ReadSnapshot request) throws IOException {
+        ServedSnapshot found = served.get(request.snapshot());
+        if (found == null) {
+            throw new IOException("snapshot %d is no longer open; open a new one".formatted(request.snapshot()));
+        }
+        found.usedNanos = nanoClock.getAsLong();
+        if (request.piece() < 0 || request.piece() >= found.snapshot.pieces().size()) {
+            throw new IOException("snapshot %d has no piece %d".formatted(request.snapshot(), request.piece()));
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(Math.max(0, Math.min(request.bytesMax(), BYTES_MAX)));
+        found.snapshot.read(request.piece(), request.offset(), bytes);
+        byte[] read = new byte[bytes.flip().remaining()];
+        bytes.get(read);
+        bytesSent.addAndGet(read.length);
+        return read;
+    }
+
+    /** Returns the snapshot bytes sent since startup. */
+    long bytesSent() {
+        return bytesSent.get();
+    }
+
+    /** Marks a snapshot as released. It is deleted after {@link #KEPT_AFTER}. */
+    void takeBack(long number) {
+        ServedSnapshot found = served.get(number);
+        if (found != null) {
+            found.usedNanos = nanoClock.getAsLong();
+            found.isReturned = true;
+        }
+    }
+
+    /** Deletes released and abandoned snapshots. Call this periodically. */
+    void takeBackIdle() {
+        long now = nanoClock.getAsLong();
+        served.forEach((number, each) -> {
+            Duration kept = each.isReturned ? KEPT_AFTER : IDLE_MAX;
+            if (now - each.usedNanos > kept.toNanos()) {
+                delete(number);
+            }
+        });
+    }
+
+    private void delete(long number) {
+        try {
+            ServedSnapshot found = served.remove(number);
+            if (found != null) {
+                found.snapshot.close();
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not delete a snapshot that was served to another node", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        served.keySet().forEach(this::delete);
+    }
+}

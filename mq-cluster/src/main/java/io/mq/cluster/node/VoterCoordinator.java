@@ -1,0 +1,118 @@
+package io.mq.cluster.node;
+
+import io.mq.cluster.placement.ShardVoters;
+import io.mq.cluster.placement.VoterChange;
+import io.mq.cluster.placement.VoterPlacement;
+import io.mq.cluster.ratis.ShardStatus;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Proposes changes to each shard's voters while this node is the cluster coordinator. {@link VoterPlacement} chooses
+ * the changes, and the shard's leader commits them through Raft.
+ *
+ * <p>Confined to one thread, and never blocks.
+ */
+final class VoterCoordinator {
+
+    private static final Logger LOG = System.getLogger(VoterCoordinator.class.getName());
+
+    /**
+     * How long a voter may be absent before it is replaced. This allows for a reboot. A longer wait gains nothing,
+     * because changing voters moves no data.
+     */
+    static final Duration GONE_AFTER = Duration.ofSeconds(30);
+
+    /** The minimum time between voter change requests. By then the previous change has finished or failed. */
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final int replicationFactor;
+    private final Peers peers;
+    private final LongSupplier nanoClock;
+
+    /** The time since which each absent replica has been unreachable, by peer id. */
+    private final Map<String, Long> missing = new HashMap<>();
+
+    private long askedNanos;
+
+    VoterCoordinator(int replicationFactor, Peers peers, LongSupplier nanoClock) {
+        this.replicationFactor = replicationFactor;
+        this.peers = peers;
+        this.nanoClock = nanoClock;
+        this.askedNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
+    }
+
+    /**
+     * Requests any voter changes that are needed.
+     *
+     * @param present the reachable nodes
+     * @param shards this node's view of each shard, by shard name
+     */
+    void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
+        long now = nanoClock.getAsLong();
+        Set<String> there = peersOf(present, node -> true);
+        note(shards.values(), there, now);
+        boolean isDue = now - askedNanos >= INTERVAL.toNanos();
+        if (!isDue || !LeaderCoordinator.isCoordinator(self, present)) {
+            return;
+        }
+        List<ShardVoters> settled = shards.entrySet().stream()
+                .filter(shard -> shard.getValue().isSettled())
+                .map(shard -> voters(shard.getKey(), shard.getValue()))
+                .toList();
+        for (VoterChange change : VoterPlacement.propose(
+                replicationFactor, there, peersOf(present, NodeInfo::mayLead), gone(now), settled)) {
+            askedNanos = now;
+            Optional<String> leader = shards.get(change.shard()).leader();
+            present.stream()
+                    .filter(node -> leader.equals(Optional.of(node.peerId())))
+                    .findFirst()
+                    .ifPresent(node -> ask(node, change));
+        }
+    }
+
+    private static Set<String> peersOf(List<NodeInfo> nodes, Predicate<NodeInfo> which) {
+        return nodes.stream().filter(which).map(NodeInfo::peerId).collect(Collectors.toSet());
+    }
+
+    private void note(Collection<ShardStatus> shards, Set<String> there, long now) {
+        Set<String> replicas =
+                shards.stream().flatMap(shard -> shard.replicas().stream()).collect(Collectors.toSet());
+        missing.keySet().removeIf(peer -> there.contains(peer) || !replicas.contains(peer));
+        replicas.stream().filter(peer -> !there.contains(peer)).forEach(peer -> missing.putIfAbsent(peer, now));
+    }
+
+    private Set<String> gone(long now) {
+        return missing.entrySet().stream()
+                .filter(each -> now - each.getValue() >= GONE_AFTER.toNanos())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private static ShardVoters voters(String name, ShardStatus shard) {
+        return new ShardVoters(name, new TreeSet<>(shard.voters()), new TreeSet<>(shard.observers()), shard.leader());
+    }
+
+    private void ask(NodeInfo leader, VoterChange change) {
+        LOG.log(
+                Level.INFO,
+                "Asking node {0} to change the voters of shard {1}: promote {2}, demote {3}",
+                leader.nodeId(),
+                change.shard(),
+                change.promoted().orElse("none"),
+                change.demoted().orElse("none"));
+        NodeRequest request = new NodeRequest.ChangeVoters(change.shard(), change.promoted(), change.demoted());
+        LeaderCoordinator.ask(peers, leader, request, INTERVAL);
+    }
+}

@@ -1,0 +1,41 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.command.CommandType;
+import io.mq.core.journal.Proposal;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The proposal route of a single-shard cluster. In such a cluster a follower forwards client calls to the leader, but
+ * serves administrative calls itself. Only the commands of administrative calls therefore use this route.
+ */
+public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
+
+    private static final Set<CommandType> CARRIED = Set.of(
+            CommandType.BARRIER,
+            CommandType.PUT_ACCESS_ENTRY,
+            CommandType.DELETE_ACCESS_ENTRY,
+            CommandType.DELETE_TOPIC,
+            CommandType.USE_MASTER_KEY);
+
+    @Override
+    public boolean carries(Proposal proposal) {
+        return proposal.hasOnly(CARRIED);
+    }
+
+    @Override
+    public boolean carriesMessages() {
+        return false;
+    }
+
+    @Override
+    public Optional<String> leader() {
+        return route.leader();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> propose(String leader, byte[] proposal) {
+        return route.propose(leader, proposal);
+    }
+}

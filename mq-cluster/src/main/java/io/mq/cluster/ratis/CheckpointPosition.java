@@ -1,0 +1,118 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.command.LogPosition;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachineStorage;
+
+/**
+ * Presents mq's checkpoints to Ratis as snapshots without files. The same instance is used when a shard's Raft log is
+ * reopened.
+ *
+ * <p>Ratis learns of a checkpoint only when it expects a new snapshot: when it opens the log, takes a snapshot, or has
+ * installed a snapshot. The snapshot is therefore never ahead of the applied index, and Ratis never purges an unapplied
+ * entry.
+ *
+ * <p>Thread-safe.
+ */
+final class CheckpointPosition implements StateMachineStorage {
+
+    /** The position before a log's first entry. */
+    static final TermIndex NONE = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+
+    /** The position of the newest checkpoint on disk. Guarded by {@code this}, as is {@link #purgeIndexMax}. */
+    private TermIndex durable = NONE;
+
+    /** Followers still need the entries after this index. */
+    private long purgeIndexMax = RaftLog.INVALID_LOG_INDEX;
+
+    /** The position that is reported to Ratis as the latest snapshot. */
+    private volatile TermIndex reported = NONE;
+
+    private record Snapshot(TermIndex getTermIndex) implements SnapshotInfo {
+        @Override
+        public List<FileInfo> getFiles() {
+            return List.of();
+        }
+    }
+
+    CheckpointPosition(LogPosition position) {
+        advance(position);
+    }
+
+    /** Records that a checkpoint on disk covers all entries up to this position. */
+    synchronized void advance(LogPosition position) {
+        if (!position.equals(LogPosition.START) && position.index() > durable.getIndex()) {
+            durable = TermIndex.valueOf(position.term(), position.index());
+        }
+    }
+
+    synchronized TermIndex durable() {
+        return durable;
+    }
+
+    /** Keeps the entries after this index in the log, even if a checkpoint covers them. */
+    synchronized void retainAfter(long index) {
+        purgeIndexMax = index;
+    }
+
+    /**
+     * Makes Ratis resume after the checkpoint or after the last applied entry, whichever is later.
+     *
+     * @return the last entry that Ratis must skip
+     */
+    synchronized TermIndex resumeAfter(TermIndex applied) {
+        reported = applied.getIndex() > durable.getIndex() ? applied : durable;
+        return reported;
+    }
+
+    /**
+     * Advances the snapshot as far as the log may be purged. A checkpoint that is ahead of the applied index was
+     * fetched from a leader, and is left for Ratis to install. The snapshot never moves backwards, because Ratis would
+     * then close the log.
+     *
+     * @param terms looks up the term of an applied entry
+     * @return the index up to which Ratis may purge, or {@link RaftLog#INVALID_LOG_INDEX} to purge nothing
+     */
+    synchronized long takeSnapshot(long appliedIndex, LongFunction<OptionalLong> terms) {
+        long index = Math.min(durable.getIndex(), purgeIndexMax);
+        OptionalLong term = terms.apply(index);
+        if (durable.getIndex() > appliedIndex || index < reported.getIndex() || term.isEmpty()) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        reported = TermIndex.valueOf(term.getAsLong(), index);
+        return index;
+    }
+
+    static SnapshotInfo snapshot(TermIndex position) {
+        return new Snapshot(position);
+    }
+
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        TermIndex current = reported;
+        return current.getIndex() == RaftLog.INVALID_LOG_INDEX ? null : new Snapshot(current);
+    }
+
+    @Override
+    public void init(RaftStorage storage) {
+        // Checkpoints are stored outside the Ratis directory.
+    }
+
+    @Override
+    public void format() {
+        // Checkpoints are stored outside the Ratis directory.
+    }
+
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {
+        // Each checkpoint replaces the previous checkpoint, so there is nothing to clean up.
+    }
+}

@@ -1,0 +1,56 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.config.LimitSettings;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * Configures every Ratis limit on the size of a log entry.
+ *
+ * <p>Entries from other nodes and entries already on disk may exceed this node's settings. Limits that cost no memory
+ * therefore allow the largest message that any configuration permits. The limit for the segment files costs a buffer
+ * per log, so it is lower, and larger entries go to {@link LargeEntries}.
+ */
+final class EntryLimits {
+
+    /** A generous allowance for the framing of a message in a log entry, or of an entry in a Ratis request. */
+    private static final int OVERHEAD_BYTES = 1 << 20;
+
+    /** The size of the largest entry that any node may propose. */
+    static final int ENTRY_BYTES_MAX = Math.toIntExact(LimitSettings.MESSAGE_BYTES_LARGEST) + OVERHEAD_BYTES;
+
+    /** The minimum size of Ratis's write and send buffers, so that small entries are batched efficiently. */
+    private static final int FILE_ENTRY_BYTES_MIN = 4 << 20;
+
+    /** The largest entry that version 0.2.0 could write to a Ratis segment file. */
+    private static final int FILE_ENTRY_BYTES_MAX = 16 << 20;
+
+    /** The framing around an entry in a Ratis segment file. */
+    private static final int FRAME_BYTES = 8;
+
+    private EntryLimits() {}
+
+    /**
+     * @param permitted the size in bytes of the largest entry that this node's settings allow
+     * @param stored the size in bytes of the largest entry in the existing segment files
+     */
+    static void set(RaftProperties properties, int permitted, int stored) {
+        int fileEntry = Math.max(
+                Math.max(FILE_ENTRY_BYTES_MIN, stored), Math.min(permitted, FILE_ENTRY_BYTES_MAX) + OVERHEAD_BYTES);
+        // Ratis allocates one write buffer per log, and buffers the same amount for each follower.
+        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(fileEntry));
+        Log.setWriteBufferSize(properties, SizeInBytes.valueOf(fileEntry + FRAME_BYTES));
+        // The remaining limits are only thresholds and allocate no memory.
+        Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Math.max(FILE_ENTRY_BYTES_MAX, fileEntry)));
+        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
+        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + OVERHEAD_BYTES));
+    }
+
+    /** Returns the size of the largest proposal that fits into a Ratis segment file. */
+    static int inFiles(RaftProperties properties) {
+        return Log.Appender.bufferByteLimit(properties).getSizeInt() - OVERHEAD_BYTES;
+    }
+}

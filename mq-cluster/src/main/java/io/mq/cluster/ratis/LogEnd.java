@@ -1,0 +1,26 @@
+package io.mq.cluster.ratis;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/**
+ * The term and index of the last entry in a replica's Raft log. The replica with the greatest value can get every other
+ * replica's vote.
+ */
+public record LogEnd(long term, long index) implements Comparable<LogEnd> {
+
+    @Override
+    public int compareTo(LogEnd other) {
+        return term == other.term ? Long.compare(index, other.index) : Long.compare(term, other.term);
+    }
+
+    void encode(DataOutput out) throws IOException {
+        out.writeLong(term);
+        out.writeLong(index);
+    }
+
+    static LogEnd decode(DataInput in) throws IOException {
+        return new LogEnd(in.readLong(), in.readLong());
+    }
+}

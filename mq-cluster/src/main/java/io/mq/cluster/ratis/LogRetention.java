@@ -1,0 +1,43 @@
+package io.mq.cluster.ratis;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decides which checkpointed entries a leader keeps in its Raft log for followers that are catching up. Without these
+ * entries, a lagging follower would have to fetch one snapshot after another for as long as publishing outpaces it. A
+ * follower that makes no progress does not delay purging.
+ *
+ * <p>Thread-safe.
+ */
+final class LogRetention {
+
+    /**
+     * While the log exceeds this size, no entries are kept for lagging followers, which must fetch a snapshot instead.
+     */
+    static final long BYTES_MAX = 1L << 30;
+
+    /** Each follower's match index at the previous checkpoint. Guarded by {@code this}. */
+    private final Map<String, Long> before = new HashMap<>();
+
+    /**
+     * Returns the last index that may be purged. Call this at each checkpoint.
+     *
+     * @param checkpoint the last index that the checkpoint covers
+     * @param matching the match index of each follower; empty if this node is not the leader
+     * @param logBytes the size of the log on disk
+     */
+    synchronized long release(long checkpoint, Map<String, Long> matching, long logBytes) {
+        long through = checkpoint;
+        for (Map.Entry<String, Long> follower : matching.entrySet()) {
+            Long last = before.get(follower.getKey());
+            boolean isCatchingUp = last == null || follower.getValue() > last;
+            if (isCatchingUp && logBytes <= BYTES_MAX) {
+                through = Math.min(through, follower.getValue());
+            }
+        }
+        before.clear();
+        before.putAll(matching);
+        return through;
+    }
+}

@@ -1,0 +1,227 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * Stores the {@linkplain io.mq.cluster.ratisfixes.Payloads payloads} of one Raft log's entries, in files that are recycled
+ * after the entries are purged.
+ *
+ * <p>A payload is identified by term and index, which Raft never assigns to two different entries. Nothing therefore
+ * needs to be undone when the log is truncated, or when power fails between writing a payload and its entry. The
+ * orphaned payload is never read.
+ *
+ * <p>Thread-safe, but {@link #forget} must run on the writer thread.
+ */
+final class PayloadLog {
+
+    private static final String SUFFIX = ".payloads";
+
+    private final Disk disk;
+    private final Path directory;
+    private final int fileBytes;
+    private final Executor writer;
+
+    /**
+     * Salts must be unpredictable, so that old user data in a recycled file cannot be crafted to look like a record.
+     */
+    private final RandomGenerator salts = new SecureRandom();
+
+    /**
+     * The payloads waiting to be written, in log order. A payload is removed only after it is added to
+     * {@link #records}.
+     */
+    private final Queue<Unwritten> unwritten = new ConcurrentLinkedQueue<>();
+
+    private final Map<TermIndex, PayloadRecord> records = new ConcurrentHashMap<>();
+
+    /** The files in use, oldest first. This field and those below are confined to the writer thread. */
+    private final Deque<PayloadFile> files = new ArrayDeque<>();
+
+    /** The files released by the last purge that have not been recycled yet. */
+    private final Deque<Path> spares = new ArrayDeque<>();
+
+    private long lastNumber;
+
+    /** The first write or fsync failure, or null. Nothing is written after a failure. */
+    private IOException failure;
+
+    private record Unwritten(TermIndex entry, ByteString payload, CompletableFuture<Void> forced) {}
+
+    /**
+     * @param isFound whether the file existed at startup. Such a file is never written again, because its end may be
+     *     torn, and it may contain plaintext from before this node had a master key.
+     */
+    private record PayloadFile(Path path, long salt, boolean isFound, List<PayloadRecord> records) {
+
+        long end() {
+            return records.isEmpty() ? 0 : records.get(records.size() - 1).end();
+        }
+
+        boolean isBefore(long index) {
+            return records.stream().allMatch(record -> record.entry().getIndex() < index);
+        }
+    }
+
+    private PayloadLog(Disk disk, Path directory, int fileBytes, Executor writer) {
+        this.disk = disk;
+        this.directory = directory;
+        this.fileBytes = fileBytes;
+        this.writer = writer;
+    }
+
+    /**
+     * @param directory a directory used only by this log; need not exist
+     * @param fileBytes the size at which a new file is started
+     * @param writer must run one task at a time and never interrupt a task
+     */
+    static PayloadLog open(Disk disk, Path directory, int fileBytes, Executor writer) throws IOException {
+        PayloadLog log = new PayloadLog(disk, directory, fileBytes, writer);
+        for (Path file : disk.list(directory)) {
+            if (NumberedFile.hasSuffix(file, SUFFIX)) {
+                log.load(file);
+            }
+        }
+        return log;
+    }
+
+    private void load(Path path) throws IOException {
+        PayloadFile file = new PayloadFile(path, 0, true, PayloadRecord.scan(disk, path));
+        for (PayloadRecord record : file.records) {
+            // A truncated entry may have been written again, and a power failure may have torn either copy. Keep the
+            // intact copy.
+            if (!records.containsKey(record.entry()) || record.read(disk).isPresent()) {
+                records.put(record.entry(), record);
+            }
+        }
+        files.add(file);
+        lastNumber = NumberedFile.numberOf(path);
+    }
+
+    /** Queues a payload for writing. The returned future completes once the payload is fsynced. */
+    CompletableFuture<Void> append(TermIndex entry, ByteString payload) {
+        Unwritten added = new Unwritten(entry, payload, new CompletableFuture<>());
+        unwritten.add(added);
+        writer.execute(this::writeWhatWaits);
+        return added.forced;
+    }
+
+    private void writeWhatWaits() {
+        List<Unwritten> round = List.copyOf(unwritten);
+        if (failure == null && !round.isEmpty()) {
+            try {
+                write(round);
+            } catch (IOException e) {
+                failure = e;
+            } catch (RuntimeException e) {
+                failure = new IOException("payloads cannot be written to " + directory, e);
+            }
+        }
+        for (Unwritten each : round) {
+            unwritten.remove();
+            if (failure == null) {
+                each.forced.complete(null);
+            } else {
+                each.forced.completeExceptionally(failure);
+            }
+        }
+    }
+
+    private void write(List<Unwritten> round) throws IOException {
+        PayloadFile last = files.peekLast();
+        PayloadFile file = last == null || last.isFound || last.end() >= fileBytes ? beginFile() : last;
+        try (DiskFile out = disk.open(file.path)) {
+            for (Unwritten each : round) {
+                PayloadRecord record = new PayloadRecord(file.path, file.end(), each.entry, each.payload.size());
+                record.write(out, file.salt, each.payload);
+                file.records.add(record);
+                records.put(each.entry, record);
+            }
+            out.force();
+        }
+    }
+
+    /**
+     * Starts the next file, recycling a spare if possible. Overwriting a file takes much less CPU time than growing a
+     * file.
+     */
+    private PayloadFile beginFile() throws IOException {
+        Path path = directory.resolve(NumberedFile.name(++lastNumber, SUFFIX));
+        if (spares.isEmpty()) {
+            disk.createDirectories(directory);
+            disk.create(path).close();
+        } else {
+            disk.rename(spares.remove(), path);
+        }
+        disk.forceDirectory(directory);
+        PayloadFile file = new PayloadFile(path, salts.nextLong(), false, new ArrayList<>());
+        files.add(file);
+        return file;
+    }
+
+    /** Returns an entry's payload, or empty if the payload is corrupt, missing or being purged. */
+    Optional<ByteString> read(TermIndex entry) throws IOException {
+        for (Unwritten each : unwritten) {
+            if (each.entry.equals(entry)) {
+                return Optional.of(each.payload);
+            }
+        }
+        PayloadRecord record = records.get(entry);
+        try {
+            return record == null ? Optional.empty() : record.read(disk);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Returns the total size of the retained payloads. */
+    long bytes() {
+        return records.values().stream().mapToLong(PayloadRecord::length).sum();
+    }
+
+    /**
+     * Releases the files that contain only entries before the given index. A released file is recycled, or else deleted
+     * by the next call.
+     *
+     * @param first the first index in the log; the purge of earlier entries must already be durable
+     */
+    void forget(long first) throws IOException {
+        while (!spares.isEmpty()) {
+            disk.delete(spares.remove());
+        }
+        for (PayloadFile file : List.copyOf(files)) {
+            if (file.isBefore(first)) {
+                files.remove(file);
+                file.records.forEach(record -> records.remove(record.entry(), record));
+                if (file.isFound) {
+                    disk.delete(file.path);
+                } else {
+                    spares.add(file.path);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.mq.cluster.ratis;
+
+import java.io.IOException;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Opens Ratis's connections to other nodes earlier than Ratis would by itself.
+ *
+ * <p>Thread-safe.
+ */
+public final class RatisConnections {
+
+    private final RatisNode node;
+    private final String shard;
+
+    /** @param shard the shard to which the connection-opening requests are addressed */
+    public RatisConnections(RatisNode node, String shard) {
+        this.node = node;
+        this.shard = shard;
+    }
+
+    /** Makes Ratis reconnect immediately to a replica that has returned, instead of waiting for its backoff. */
+    public void reconnect(String peerId) {
+        // Ratis waits 3 s for each of two old connections to close cleanly, which never happens after a network
+        // partition. It skips the wait if the thread is interrupted.
+        Thread.currentThread().interrupt();
+        try {
+            node.server()
+                    .getServerRpc()
+                    .handleException(RaftPeerId.valueOf(peerId), new IOException("the node is reachable again"), true);
+        } finally {
+            var unused = Thread.interrupted();
+        }
+    }
+
+    /**
+     * Sends a dummy request to another replica, so that Ratis is already connected when it needs that replica's vote.
+     * Opening the first connection can take longer than an election.
+     */
+    public void connect(String peerId) throws IOException {
+        RaftServer server = node.server();
+        RaftPeerId other = RaftPeerId.valueOf(peerId);
+        long call = node.nextCall();
+        RaftClientRequest read = RaftClientRequest.newBuilder()
+                .setClientId(node.client())
+                .setServerId(other)
+                .setGroupId(node.group(shard))
+                .setCallId(call)
+                .setType(RaftClientRequest.readRequestType())
+                .build();
+        var unused = server.getServerRpc()
+                .async()
+                .readIndexAsync(ReadIndexRequestProto.newBuilder()
+                        .setServerRequest(node.request(shard, server.getId().toString(), other, call))
+                        .setClientRequest(ClientProtoUtils.toRaftClientRequestProto(read))
+                        .build());
+    }
+}

@@ -1,0 +1,224 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.Deadlines;
+import io.mq.core.error.Failures;
+import io.mq.core.journal.Proposal;
+import io.mq.core.journal.RaftLog;
+import java.io.File;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+
+/** One shard's Raft log, implemented by a division of the node's Ratis server. */
+final class RatisLog implements RaftLog {
+
+    /** How long proposals wait for a leader before they are rejected. This is long enough for an election. */
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+
+    /** The timeout of a snapshot request, which only has to wait for the entries that are being applied. */
+    private static final long SNAPSHOT_MILLIS_MAX = 30_000;
+
+    private static final Logger LOG = System.getLogger(RatisLog.class.getName());
+
+    private final RatisNode node;
+    private final String shard;
+    private volatile ReplicaStateMachine stateMachine;
+    private final Optional<ProposalRoute> route;
+    private final ClientId self;
+    private final SentProposals sent;
+    private final AtomicLong calls = new AtomicLong();
+    private final LogRetention retention = new LogRetention();
+
+    /** The time since which no leader is known, or 0 while there is a leader. Confined to the proposing thread. */
+    private long leaderlessNanos;
+
+    private volatile boolean isClosing;
+    private volatile boolean isReopening;
+
+    /**
+     * @param sent tracks the proposals that were forwarded to leaders on other nodes
+     * @param route the route to those leaders; empty if proposals are only submitted locally
+     */
+    RatisLog(
+            RatisNode node,
+            String shard,
+            ReplicaStateMachine stateMachine,
+            SentProposals sent,
+            Optional<ProposalRoute> route) {
+        this.node = node;
+        this.shard = shard;
+        this.stateMachine = stateMachine;
+        this.self = sent.self();
+        this.sent = sent;
+        this.route = route;
+    }
+
+    ReplicaStateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    /** Records that Ratis is about to close this log and then reopen it. */
+    void reopening() {
+        stateMachine.closing();
+        isReopening = true;
+    }
+
+    /** Returns the state machine for Ratis to open this log with. A reopened log gets a new state machine. */
+    ReplicaStateMachine opening() {
+        if (isReopening) {
+            stateMachine = stateMachine.next();
+        }
+        return stateMachine;
+    }
+
+    /** Records that Ratis has reopened this log. */
+    void reopened() {
+        isReopening = false;
+        stateMachine.opened();
+    }
+
+    @Override
+    public void propose(Proposal proposal) {
+        ProposalMessage proposed = new ProposalMessage(proposal);
+        if (!node.isStarted()) {
+            proposed.end(ProposalOutcome.NOT_READY, null);
+            return;
+        }
+        Optional<String> other = route.filter(to -> to.carries(proposal))
+                .flatMap(this::leader)
+                .filter(leader -> !leader.equals(node.self().getId().toString()));
+        if (other.isPresent()) {
+            proposeTo(other.get(), proposed, calls.getAndIncrement());
+        } else {
+            proposeHere(proposed);
+        }
+    }
+
+    /**
+     * Returns the shard's leader, waiting for an election if necessary. All proposals share one {@link #LEADERLESS_MAX}
+     * wait, after which the result is empty.
+     */
+    private Optional<String> leader(ProposalRoute to) {
+        Optional<String> leader = to.leader();
+        while (leader.isEmpty() && !isClosing) {
+            long now = System.nanoTime();
+            if (leaderlessNanos == 0) {
+                leaderlessNanos = now;
+            } else if (now - leaderlessNanos > LEADERLESS_MAX.toNanos()) {
+                return leader;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            leader = to.leader();
+        }
+        leaderlessNanos = 0;
+        return leader;
+    }
+
+    private void proposeTo(String leader, ProposalMessage proposed, long call) {
+        if (!sent.put(call, proposed, leader)) {
+            return;
+        }
+        ByteBuffer entry = proposed.proposal().entry();
+        var unused = route.orElseThrow()
+                .propose(leader, ForwardedProposal.encode(shard, self, call, entry))
+                .whenComplete((answer, failure) -> answered(call, answer, failure));
+    }
+
+    private void answered(long call, byte[] answer, Throwable failure) {
+        try {
+            if (failure == null) {
+                sent.end(call, ProposalOutcome.decode(answer), null);
+            } else {
+                sent.end(call, ProposalOutcome.UNKNOWN, Failures.cause(failure));
+            }
+        } catch (IOException e) {
+            sent.end(call, ProposalOutcome.UNKNOWN, e);
+        }
+    }
+
+    private void proposeHere(ProposalMessage proposed) {
+        var unused = node.submit(shard, self, calls.getAndIncrement(), proposed)
+                .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
+    }
+
+    /** {@inheritDoc} Requests a Ratis snapshot, after which Ratis purges the log. */
+    @Override
+    public void release(LogPosition through) {
+        CheckpointPosition checkpoint = stateMachine.checkpoint();
+        checkpoint.advance(through);
+        if (!node.isStarted()) {
+            return;
+        }
+        try {
+            RaftServer server = node.server();
+            Division division = server.getDivision(node.group(shard));
+            File current = division.getRaftStorage().getStorageDir().getCurrentDir();
+            EntryContents contents = stateMachine.contents();
+            checkpoint.retainAfter(retention.release(
+                    through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
+            long last = division.getRaftLog().getNextIndex() - 1;
+            // Ratis rejects this while the log opens or closes, or during a snapshot installation. The next checkpoint
+            // retries.
+            var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                            node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
+                    .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
+        } catch (IOException | IllegalStateException e) {
+            LOG.log(Level.DEBUG, "The Raft log is not open", e);
+        }
+    }
+
+    /** Returns the total size of the Ratis files. A file that is deleted concurrently counts as 0. */
+    private static long bytesIn(File current) {
+        File[] files = current.listFiles();
+        return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
+    }
+
+    @Override
+    public void leave() {
+        closing();
+        // Closing waits for the Ratis threads, and the caller may be one of them.
+        Thread closing = new Thread(this::closeDivision, "mq-leave-" + shard);
+        closing.setDaemon(true);
+        closing.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        closing();
+        Deadlines.run("closing the Raft log of shard " + shard, RatisNode.CLOSE_TIMEOUT, this::closeDivision);
+        stateMachine.contents().close();
+    }
+
+    /** Marks the log as closing, after which it is never reopened. */
+    private void closing() {
+        isClosing = true;
+        stateMachine.closing();
+    }
+
+    private void closeDivision() {
+        if (!node.isStarted()) {
+            return;
+        }
+        Division division;
+        try {
+            division = node.server().getDivision(node.group(shard));
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "The Raft log was already closed", e);
+            return;
+        }
+        division.close();
+    }
+}

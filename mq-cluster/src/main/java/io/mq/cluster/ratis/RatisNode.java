@@ -1,0 +1,328 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.Deadlines;
+import io.mq.core.error.Failures;
+import io.mq.core.file.Disk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.journal.RaftLog;
+import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * This node's Ratis server, which has one division (Raft group member) per shard.
+ *
+ * <p>Open the journals with {@link #log} first. Then {@link #start} opens the Raft logs that exist on disk, and
+ * {@link ShardReplica} creates the missing logs.
+ */
+public final class RatisNode implements Closeable {
+
+    /** How long a proposal waits for a leader that was just elected or is transferring leadership. */
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+
+    /**
+     * Bounds the shutdown. Ratis waits a few seconds each for its log writers and connections, but indefinitely for
+     * entries to be applied.
+     */
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Disk disk = new NioDisk();
+    private final RatisConfig config;
+    private final StateMachine.DataApi beforeForce;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong calls = new AtomicLong();
+
+    /** The Raft logs by shard name. */
+    private final Map<String, RatisLog> logs = new ConcurrentHashMap<>();
+
+    /** Null until {@link #start} has succeeded. */
+    private volatile Running running;
+
+    /** @param groups the Raft group ids by shard name */
+    private record Running(RaftServer server, UUID cluster, Map<String, RaftGroupId> groups) {
+
+        RaftGroupId group(String shard) {
+            return groups.computeIfAbsent(shard, name -> RatisNode.group(cluster, name));
+        }
+    }
+
+    public RatisNode(RatisConfig config) {
+        this(config, StateMachine.DataApi.DEFAULT);
+    }
+
+    /** @param beforeForce called before each fsync of a log's segment files */
+    RatisNode(RatisConfig config, StateMachine.DataApi beforeForce) {
+        this.config = config;
+        this.beforeForce = beforeForce;
+    }
+
+    /**
+     * Registers a shard's Raft log. Ratis opens the log in {@link #start}, or when the shard's replica is created on
+     * this node.
+     *
+     * @param position the last entry that the local replica's state includes
+     * @param events receives the log's events and snapshot requests
+     */
+    RaftLog.Opener log(String shard, LogPosition position, ShardEvents events) {
+        return log(shard, position, events, Optional.empty());
+    }
+
+    /**
+     * @param route the route to leaders on other nodes; empty if proposals are accepted only while this node is the
+     *     leader
+     */
+    public RaftLog.Opener log(String shard, LogPosition position, ShardEvents events, Optional<ProposalRoute> route) {
+        return replica -> {
+            Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
+            SentProposals sent = new SentProposals();
+            EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeForce, replica::fail);
+            ReplicaStateMachine machine = new ReplicaStateMachine(new ReplicaContext(
+                    replica,
+                    events,
+                    sent,
+                    route.filter(ProposalRoute::carriesMessages).isPresent(),
+                    terms,
+                    contents,
+                    new CheckpointPosition(position)));
+            RatisLog log = new RatisLog(this, shard, machine, sent, route);
+            if (logs.putIfAbsent(shard, log) != null) {
+                throw new IllegalStateException("shard %s is open on this node already".formatted(shard));
+            }
+            return log;
+        };
+    }
+
+    /**
+     * Starts the Ratis server and opens the Raft logs that exist on disk.
+     *
+     * @throws IOException if a log is corrupt or unreadable, a log belongs to an unregistered shard, or the port is in
+     *     use
+     */
+    public void start(UUID cluster) throws IOException {
+        requireFreePort();
+        int stored = new LogFiles(disk).prepare(config.logs());
+        RaftServer started = RaftServer.newBuilder()
+                .setServerId(self().getId())
+                .setStateMachineRegistry(group -> stateMachineOf(cluster, group))
+                .setProperties(RatisProperties.of(config, stored))
+                .setParameters(RatisProperties.secrets(config))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .build();
+        try {
+            started.start();
+            for (RaftGroupId found : started.getGroupIds()) {
+                // Throws if the log was found but could not be opened.
+                started.getDivision(found);
+            }
+        } catch (IOException | RuntimeException e) {
+            close(started);
+            if (Failures.cause(e) instanceof DamagedLogException damaged) {
+                throw damaged;
+            }
+            throw e;
+        }
+        running = new Running(started, cluster, new ConcurrentHashMap<>());
+    }
+
+    /**
+     * Checks the Raft port in advance, because Ratis terminates the JVM if it cannot bind the port.
+     *
+     * @throws IOException if the port cannot be bound
+     */
+    public void requireFreePort() throws IOException {
+        try {
+            new HostAndPort(config.host(), config.port()).requireFree();
+        } catch (IOException e) {
+            throw new IOException("the Raft port, %s: %s".formatted(config.address(), e.getMessage()), e);
+        }
+    }
+
+    private StateMachine stateMachineOf(UUID cluster, RaftGroupId group) {
+        return logs.entrySet().stream()
+                .filter(log -> group(cluster, log.getKey()).equals(group))
+                .map(log -> log.getValue().opening())
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalStateException("this node has a Raft log for the unknown group %s".formatted(group)));
+    }
+
+    /** Derives the Raft group id from the cluster id and the shard, so that two clusters never share a group. */
+    private static RaftGroupId group(UUID cluster, String shard) {
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes((cluster + "/" + shard).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns this node's Raft peer id and address. */
+    RaftPeer self() {
+        return peer(config.peerId(), config.address());
+    }
+
+    /**
+     * Creates a peer with the default priority. All peers need equal priority, because Ratis transfers leadership only
+     * to a peer with the highest priority.
+     */
+    static RaftPeer peer(String peerId, String address) {
+        return RaftPeer.newBuilder()
+                .setId(RaftPeerId.valueOf(peerId))
+                .setAddress(address)
+                .build();
+    }
+
+    public boolean isStarted() {
+        return running != null;
+    }
+
+    /** @throws IllegalStateException if the server has not been started */
+    RaftServer server() {
+        return running().server;
+    }
+
+    /** @throws IllegalStateException if the server has not been started */
+    RaftGroupId group(String shard) {
+        return running().group(shard);
+    }
+
+    /**
+     * Returns this node's client id for administrative Ratis requests. Proposals use a separate client id per shard.
+     */
+    ClientId client() {
+        return client;
+    }
+
+    /** Returns the call id for this node's next administrative Ratis request. */
+    long nextCall() {
+        return calls.getAndIncrement();
+    }
+
+    /** Builds the header of a request from one replica to another. */
+    RaftRpcRequestProto.Builder request(String shard, String from, RaftPeerId to, long call) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8(from))
+                .setReplyId(to.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group(shard)))
+                .setCallId(call);
+    }
+
+    /** @throws IllegalStateException if the shard's log was not registered */
+    RatisLog log(String shard) {
+        RatisLog log = logs.get(shard);
+        if (log == null) {
+            throw new IllegalStateException("shard %s was not prepared on this node".formatted(shard));
+        }
+        return log;
+    }
+
+    /**
+     * Submits a message to a shard's Raft log. The future reports a failure if this node is not the leader.
+     *
+     * <p>Blocks while too many requests are pending, and while the leader is briefly unavailable. Blocking keeps
+     * proposals in order, and spares callers a retry during a leadership transfer.
+     *
+     * @param client the client id that identifies the proposing node in the log entry
+     * @param call the call id that the proposing node assigned
+     * @throws IllegalStateException if the server has not been started
+     */
+    CompletableFuture<RaftClientReply> submit(String shard, ClientId client, long call, AppendedMessage message) {
+        RaftServer server = server();
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(server.getId())
+                .setGroupId(group(shard))
+                .setCallId(call)
+                .setMessage(message)
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        long startNanos = System.nanoTime();
+        CompletableFuture<RaftClientReply> reply = submit(server, request);
+        while (!message.isAppended() && isPausing(reply) && System.nanoTime() - startNanos < PAUSE_MAX.toNanos()) {
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            reply = submit(server, request);
+        }
+        if (!message.isAppended()) {
+            log(shard).stateMachine().refused(client, call);
+        }
+        return reply;
+    }
+
+    /** Submits a proposal that another node has forwarded. May block, like {@link #submit}. */
+    public CompletableFuture<ProposalOutcome> append(ForwardedProposal proposal) {
+        return isStarted()
+                ? submit(proposal.shard(), proposal.client(), proposal.call(), proposal)
+                        .handle((reply, thrown) -> ProposalOutcome.of(reply, thrown, proposal.isAppended()))
+                : CompletableFuture.completedFuture(ProposalOutcome.NOT_READY);
+    }
+
+    /**
+     * Calls the shard's division directly. The server would pass the request to another thread and wait for that
+     * thread.
+     */
+    private static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
+        try {
+            RaftServer.Division division = server.getDivision(request.getRaftGroupId());
+            return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Returns whether the leader rejected the request because of a brief pause. Such a rejection is immediate, so a
+     * pending request was accepted.
+     */
+    private static boolean isPausing(CompletableFuture<RaftClientReply> reply) {
+        return reply.isDone()
+                && ProposalOutcome.isPause(
+                        reply.handle(ProposalOutcome::failure).join());
+    }
+
+    private Running running() {
+        Running current = running;
+        if (current == null) {
+            throw new IllegalStateException("this node has not joined its cluster yet");
+        }
+        return current;
+    }
+
+    /**
+     * Stops the Ratis server. Ratis leaks timers, so the process must exit afterwards instead of redeploying the
+     * application.
+     */
+    @Override
+    public void close() throws IOException {
+        Running current = running;
+        if (current != null) {
+            logs.values().forEach(log -> log.stateMachine().closing());
+            close(current.server);
+        }
+    }
+
+    private static void close(RaftServer server) throws IOException {
+        Deadlines.run("closing the Raft server", CLOSE_TIMEOUT, server::close);
+    }
+}

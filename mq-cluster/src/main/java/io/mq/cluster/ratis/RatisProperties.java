@@ -1,0 +1,129 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.journal.RaftLog;
+import io.mq.cluster.ratisfixes.PatchedRpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * Builds the Ratis configuration. mq also relies on two Ratis defaults: an fsync precedes every acknowledgement
+ * ({@code unsafe-flush} and {@code async-flush} are off), and a corrupt log stops the node instead of being truncated.
+ */
+final class RatisProperties {
+
+    /**
+     * The combined size of the open segments of all Raft logs. Ratis keeps open segments on the heap. With 4 MiB of
+     * small entries, each GC would copy many objects that live for half a minute, and those objects would fill the old
+     * generation.
+     */
+    private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
+
+    /** The number of closed segments that Ratis caches. This covers the data in flight to followers under full load. */
+    private static final int CACHED_FILES = 8;
+
+    /** The minimum segment size. Starting a new segment costs several fsyncs. */
+    private static final int FILE_BYTES_MIN = 256 << 10;
+
+    private RatisProperties() {}
+
+    /** @param stored the size in bytes of the largest entry in the existing logs */
+    static RaftProperties of(RatisConfig config, int stored) {
+        RaftProperties properties = new RaftProperties();
+        RaftConfigKeys.Rpc.setType(properties, new PatchedRpc());
+        files(properties, config);
+        EntryLimits.set(properties, config.entryBytesMax(), stored);
+        sizes(properties, config.shards());
+        times(properties, config.electionTimeout());
+        // By default, Ratis rejects a change that adds as many replicas as it keeps. A two-node cluster needs such a
+        // change to replace a replica that has lost its data.
+        RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
+        snapshots(properties);
+        GrpcConfigKeys.Server.setHost(properties, config.host());
+        GrpcConfigKeys.Server.setPort(properties, config.port());
+        return properties;
+    }
+
+    /**
+     * Returns the TLS parameters for connections between replicas. mq uses no Ratis clients, so there are no other
+     * connections.
+     */
+    static Parameters secrets(RatisConfig config) {
+        Parameters parameters = new Parameters();
+        config.certificates()
+                .filter(certificates -> certificates.stage().dialsTls())
+                .ifPresent(certificates -> GrpcConfigKeys.TLS.setConf(
+                        parameters, new GrpcTlsConfig(certificates.keyManager(), certificates.trustManager(), true)));
+        config.certificates()
+                .filter(certificates -> certificates.stage().takesPlain())
+                .ifPresent(certificates -> GrpcConfigKeys.Server.setServicesCustomizer(
+                        parameters,
+                        (server, services) -> server.protocolNegotiator(new MixedNegotiator(certificates))));
+        return parameters;
+    }
+
+    /** Sets the storage directories. Ratis defaults to the system's temporary directory, which a reboot may clear. */
+    private static void files(RaftProperties properties, RatisConfig config) {
+        RaftServerConfigKeys.setStorageDir(properties, List.of(config.logs().toFile()));
+        RaftServerConfigKeys.setRemovedGroupsDir(
+                properties, config.directory().resolve("removed").toFile());
+    }
+
+    /** Limits Ratis's memory use. With the defaults, a node with four shards exhausts a 512 MB heap. */
+    private static void sizes(RaftProperties properties, int shards) {
+        // A follower that is catching up holds all outstanding appends in memory, but writes them sequentially anyway.
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
+        // The default policy stops pausing between retries after a thousand failures.
+        Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,20, 1s,1000000000");
+        // Ratis caches the newest segments, and rereads older segments when a follower needs them.
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(FILE_BYTES_MIN, FILES_BYTES / shards)));
+        Log.setSegmentCacheNumMax(properties, CACHED_FILES);
+        Log.setSegmentCacheSizeMax(
+                properties, SizeInBytes.valueOf(Math.max(2 * FILE_BYTES_MIN, CACHED_FILES * FILES_BYTES / shards)));
+        // Otherwise Ratis would keep payloads in memory for as long as their segment is cached.
+        Log.StateMachineData.setCachingEnabled(properties, true);
+        // By default, Ratis writes, fsyncs and replicates an extra entry for each commit, so that a node without a
+        // quorum knows the commit index. In mq such a node serves no requests.
+        Log.setLogMetadataEnabled(properties, false);
+    }
+
+    private static void times(RaftProperties properties, Duration electionTimeout) {
+        TimeDuration shortest = TimeDuration.valueOf(electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        TimeDuration longest = TimeDuration.valueOf(2 * electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        Rpc.setTimeoutMin(properties, shortest);
+        Rpc.setTimeoutMax(properties, longest);
+        Rpc.setFirstElectionTimeoutMin(properties, shortest);
+        Rpc.setFirstElectionTimeoutMax(properties, longest);
+        // A leader that has not heard from a majority for this long steps down, and fails its pending proposals with an
+        // unknown outcome.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, longest);
+        // How long a new replica may be unresponsive while it catches up.
+        RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
+        // By default, Ratis shuts down permanently after the process has paused for a minute.
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
+        // By default, Ratis caches requests for a minute to detect retries. mq never retries a Ratis request.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+    }
+
+    /** Disables Ratis's own snapshot handling. mq decides when to take a checkpoint, and transfers snapshots itself. */
+    private static void snapshots(RaftProperties properties) {
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
+        RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
+        RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
+        Log.Appender.setInstallSnapshotEnabled(properties, false);
+        Log.setPurgeGap(properties, 1);
+        // By default, one absent replica prevents all others from purging. LogRetention decides what followers need
+        // instead.
+        Log.setPurgeUptoSnapshotIndex(properties, true);
+    }
+}

@@ -1,0 +1,473 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.file.Disk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.journal.Proposal;
+import io.mq.core.journal.RaftLog.Replica;
+import io.mq.cluster.ratisfixes.AppendSequencer;
+import io.mq.cluster.ratisfixes.ReplicationHooks;
+import io.mq.cluster.ratisfixes.LargeContents;
+import io.mq.cluster.ratisfixes.Payloads;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * The Ratis state machine of one shard. Passes committed entries to the {@link Replica}, and reports the replica's
+ * position to Ratis.
+ */
+final class ReplicaStateMachine extends BaseStateMachine implements ReplicationHooks, LargeContents.Owner, Payloads.StoragePolicy {
+
+    /**
+     * The collaborators and settings that stay the same when the Raft log is reopened.
+     *
+     * @param events receives the log's events
+     * @param sent the proposals forwarded to leaders on other nodes
+     * @param isAwaitedElsewhere whether clients may be waiting for commits at followers
+     * @param termsFile the file of the {@link TermHistory}
+     * @param contents the contents of the log's entries
+     * @param checkpoint the position of the replica's newest checkpoint
+     */
+    record ReplicaContext(
+            Replica replica,
+            ShardEvents events,
+            SentProposals sent,
+            boolean isAwaitedElsewhere,
+            Path termsFile,
+            EntryContents contents,
+            CheckpointPosition checkpoint) {}
+
+    private static final Logger LOG = System.getLogger(ReplicaStateMachine.class.getName());
+
+    private final ReplicaContext around;
+    private final CheckpointPosition checkpoint;
+    private final SnapshotInstallation installation = new SnapshotInstallation();
+    private final AppendSequencer appends = new AppendSequencer(this::appendsHaveEnded);
+
+    /** Whether Ratis has opened the log. */
+    private volatile boolean isOpened;
+
+    /** One callback per follower that wakes its log appender. Empty unless this replica is the leader. */
+    private final Set<Runnable> followers = new CopyOnWriteArraySet<>();
+
+    /** Null until Ratis opens the log, as is {@link #division}. */
+    private volatile TermHistory terms;
+
+    private volatile Division division;
+
+    /** Whether this node is closing the log deliberately. */
+    private volatile boolean isClosing;
+
+    /** Whether Ratis has closed the log because the other replicas do not consider this replica a voter. */
+    private volatile boolean isOutvoted;
+
+    /** The failure after which Ratis stopped appending the leader's entries, or null. */
+    private final AtomicReference<Throwable> appendsEnded = new AtomicReference<>();
+
+    ReplicaStateMachine(ReplicaContext around) {
+        this(around, CheckpointPosition.NONE);
+        this.isOpened = true;
+    }
+
+    private ReplicaStateMachine(ReplicaContext around, TermIndex applied) {
+        this.around = around;
+        this.checkpoint = around.checkpoint;
+        setLastAppliedTermIndex(applied);
+    }
+
+    /**
+     * Creates the state machine for reopening the same log. Call this after Ratis has closed the log. The new state
+     * machine rejects requests until {@link #opened} is called.
+     */
+    ReplicaStateMachine next() {
+        return new ReplicaStateMachine(around, getLastAppliedTermIndex());
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        getLifeCycle()
+                .startAndTransition(
+                        () -> {
+                            super.initialize(server, group, storage);
+                            prepare(storage);
+                            around.contents.large().keepFrom(EntryLimits.inFiles(server.getProperties()));
+                        },
+                        IOException.class);
+    }
+
+    /** Aligns the segment files and the applied index with the checkpoint, just before Ratis opens the log. */
+    private void prepare(RaftStorage storage) throws IOException {
+        Disk disk = new NioDisk();
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+        new LogFiles(disk).fitToCheckpoint(current, checkpoint.durable());
+        TermIndex held = checkpoint.resumeAfter(getLastAppliedTermIndex());
+        setLastAppliedTermIndex(held);
+        terms = TermHistory.open(disk, around.termsFile);
+        note(held.getTerm(), held.getIndex());
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return checkpoint;
+    }
+
+    @Override
+    public DataApi data() {
+        return around.contents;
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+        Message message = request.getMessage();
+        ByteString content = message.getContent();
+        TransactionContext.Builder transaction = TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setStateMachineContext(message);
+        if (Payloads.isWorthSeparating(content) && isKeepingPayloads()) {
+            transaction.setLogData(Payloads.ballast(content)).setStateMachineData(content);
+        } else {
+            ByteString client = request.getClientId().toByteString();
+            transaction.setLogData(around.contents.large().keepProposed(client, request.getCallId(), content));
+        }
+        return transaction.build();
+    }
+
+    @Override
+    public boolean isKeepingPayloads() {
+        return around.events.maySeparatePayloads();
+    }
+
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        if (transaction.getStateMachineContext() instanceof AppendedMessage message) {
+            message.appended();
+        }
+        // Ratis holds the log's lock and appends this entry next, so the entry gets the log's next index.
+        around.contents
+                .large()
+                .appended(
+                        transaction.getStateMachineLogEntry(),
+                        () -> division().getRaftLog().getNextIndex());
+        return transaction;
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Failures must be thrown. If the returned future failed, Ratis would continue with the next entry.
+     */
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
+        apply(position, transaction);
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        note(position.term(), position.index());
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void apply(LogPosition position, TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        Optional<Proposal> own = transaction.getStateMachineContext() instanceof ProposalMessage proposed
+                ? Optional.of(proposed.proposal())
+                : around.sent.take(entry.getStateMachineLogEntry());
+        if (own.isPresent()) {
+            around.replica.apply(position, own.get());
+        } else {
+            around.replica.apply(position, contentOf(entry));
+        }
+        if (around.isAwaitedElsewhere) {
+            followers.forEach(Runnable::run);
+        }
+    }
+
+    private ByteBuffer contentOf(LogEntryProto entry) {
+        try {
+            return proposalOf(around.contents.of(entry));
+        } catch (IOException e) {
+            around.replica.fail(e);
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns an entry's content as a little-endian buffer, as the journal proposed it. */
+    static ByteBuffer proposalOf(ByteString content) {
+        return content.asReadOnlyByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    @Override
+    public LargeContents largeContents() {
+        return around.contents.large();
+    }
+
+    /** Deletes any large-entry file of a proposal that Ratis did not append. */
+    void refused(ClientId client, long call) {
+        try {
+            around.contents.large().refused(client.toByteString(), call);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "A large entry that was refused stays on the disk until this node is restarted", e);
+        }
+    }
+
+    /** Records that Ratis has reopened the log with this state machine, which was created by {@link #next}. */
+    void opened() {
+        isOpened = true;
+    }
+
+    @Override
+    public boolean isTakingRequests() {
+        return isOpened && !isClosing;
+    }
+
+    @Override
+    public AppendSequencer appends() {
+        return appends;
+    }
+
+    private void appendsHaveEnded(Throwable why) {
+        // Ratis also fails every later append, so only the first failure is reported.
+        if (appendsEnded.compareAndSet(null, why)) {
+            around.events.changed();
+        }
+    }
+
+    /**
+     * Returns the failure that stopped Ratis from appending to this log, or empty if appends work or the log is
+     * closing.
+     */
+    Optional<Throwable> appendsEnded() {
+        return isClosing ? Optional.empty() : Optional.ofNullable(appendsEnded.get());
+    }
+
+    /** Fails the replica because its log cannot be reopened. */
+    void failed(Throwable cause) {
+        around.replica.fail(cause);
+    }
+
+    EntryContents contents() {
+        return around.contents;
+    }
+
+    CheckpointPosition checkpoint() {
+        return checkpoint;
+    }
+
+    /**
+     * {@inheritDoc} Only reports an existing checkpoint. Ratis calls this on the apply thread, and then purges the log.
+     */
+    @Override
+    public long takeSnapshot() {
+        return checkpoint.takeSnapshot(getLastAppliedTermIndex().getIndex(), terms::termOf);
+    }
+
+    /** Records that this node is closing the log deliberately. */
+    void closing() {
+        isClosing = true;
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
+        if (leader != null) {
+            around.sent.leads(leader.toString());
+        }
+        around.events.changed();
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        note(term, index);
+    }
+
+    private void note(long term, long index) {
+        try {
+            if (index >= 0) {
+                terms.note(term, index);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>On a leader, this returns the position just before the log's first entry. The log appender uses that position
+     * as the previous entry for a follower whose log ends there, and stops permanently if it gets any other position.
+     */
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        Division log = division();
+        SnapshotInfo latest = super.getLatestSnapshot();
+        if (latest == null || log == null || !log.getInfo().isLeader()) {
+            return latest;
+        }
+        long last = log.getRaftLog().getStartIndex() - 1;
+        OptionalLong term = terms.termOf(last);
+        return term.isEmpty() || last >= latest.getIndex()
+                ? latest
+                : CheckpointPosition.snapshot(TermIndex.valueOf(term.getAsLong(), last));
+    }
+
+    private Division division() {
+        if (division == null) {
+            try {
+                RaftServer server = getServer().getNow(null);
+                division = server == null ? null : server.getDivision(getGroupId());
+            } catch (IOException | RuntimeException e) {
+                // The log is still being opened.
+                return null;
+            }
+        }
+        return division;
+    }
+
+    @Override
+    public void following(Runnable wake) {
+        followers.add(wake);
+    }
+
+    @Override
+    public void followingEnds(Runnable wake) {
+        followers.remove(wake);
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        around.events.changed();
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        around.events.changed();
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        around.events.changed();
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Ratis calls this again after a failure. It also calls this on every new replica, and treats a null result as
+     * "no snapshot needed".
+     */
+    @Override
+    public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
+        if (firstInLog.getIndex() <= getLastAppliedTermIndex().getIndex() + 1) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+        around.sent.suspend();
+        installation.begin();
+        return around.events
+                .fetchSnapshot(leader, around.replica)
+                .thenApply(this::fetched)
+                .whenComplete((installed, failure) -> {
+                    if (installed != null) {
+                        installation.inPlace();
+                    } else {
+                        installation.end();
+                    }
+                    around.sent.resume();
+                });
+    }
+
+    /**
+     * Records a fetched snapshot and returns its position. Returns null if the replica's own log has reached that
+     * position in the meantime. In that case no checkpoint may cover those entries, so Ratis must not purge them.
+     */
+    private TermIndex fetched(LogPosition position) {
+        if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {
+            return null;
+        }
+        checkpoint.advance(position);
+        note(position.term(), position.index());
+        return TermIndex.valueOf(position.term(), position.index());
+    }
+
+    SnapshotInstallation installation() {
+        return installation;
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>If Ratis closes only this log, the replica started an election and the other replicas responded that it is not
+     * a voter. It may have been demoted or removed while it was absent. It learns its role from the leader after the
+     * log is reopened.
+     */
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
+        isOutvoted = !isAll && !isClosing;
+        around.events.changed();
+        if (isAll && !isClosing) {
+            around.replica.fail(new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
+        }
+    }
+
+    boolean isOutvoted() {
+        return isOutvoted;
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+        around.replica.fail(cause);
+    }
+
+    /**
+     * Prepares for a snapshot installation. Ratis closes the shard unless the life cycle moves to {@code PAUSED} here.
+     */
+    @Override
+    public void pause() {
+        installation.end();
+        // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Reopening deletes such a log.
+        TermIndex installed = checkpoint.durable();
+        TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
+        if (logged != null && !logged.equals(installed)) {
+            appendsHaveEnded(new IOException("the leader's snapshot has replaced entry " + logged));
+        }
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() {
+        setLastAppliedTermIndex(checkpoint.resumeAfter(CheckpointPosition.NONE));
+        getLifeCycle().transition(LifeCycle.State.STARTING);
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+}

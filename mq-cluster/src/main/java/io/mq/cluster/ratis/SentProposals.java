@@ -1,0 +1,97 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.journal.Proposal;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+
+/**
+ * Tracks the pending proposals that this node has forwarded to leaders on other nodes. A proposal succeeds when its
+ * entry is committed and applied locally. The leader's response is used only to fail a proposal.
+ *
+ * <p>Thread-safe.
+ */
+final class SentProposals {
+
+    /** Identifies this node in log entries. */
+    private final ClientId self = ClientId.randomId();
+
+    /** The pending proposals by call id. */
+    private final Map<Long, Sent> sent = new ConcurrentHashMap<>();
+
+    /** Whether new proposals are rejected because a snapshot is being fetched. See {@link #suspend}. */
+    private volatile boolean isSuspended;
+
+    private record Sent(ProposalMessage proposed, String leader) {}
+
+    ClientId self() {
+        return self;
+    }
+
+    /** Registers a proposal. Returns true if it may be sent, or false if it has been rejected. */
+    boolean put(long call, ProposalMessage proposed, String leader) {
+        sent.put(call, new Sent(proposed, leader));
+        // Read the flag only once. Otherwise a concurrent change could let a rejected proposal be sent.
+        boolean isRefused = isSuspended;
+        if (isRefused) {
+            end(call, ProposalOutcome.NOT_READY, null);
+        }
+        return !isRefused;
+    }
+
+    /**
+     * Fails all pending proposals with an unknown outcome, and rejects new proposals until {@link #resume}.
+     *
+     * <p>Called before this node fetches a snapshot. The node will never apply the entries that the snapshot covers,
+     * and these may include its own proposals. Also, a snapshot can be installed only while no proposal is pending.
+     */
+    void suspend() {
+        isSuspended = true;
+        sent.keySet()
+                .forEach(call -> end(
+                        call, ProposalOutcome.UNKNOWN, new IOException("this node is installing a snapshot from another node")));
+    }
+
+    void resume() {
+        isSuspended = false;
+    }
+
+    /**
+     * Removes and returns the proposal that produced this log entry, or returns empty if no local caller is waiting for
+     * the entry.
+     */
+    Optional<Proposal> take(StateMachineLogEntryProto entry) {
+        if (sent.isEmpty() || !entry.getClientId().equals(self.toByteString())) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(sent.remove(entry.getCallId()))
+                .map(found -> found.proposed().proposal());
+    }
+
+    /**
+     * Handles the leader's response, or the lack of a response. A committed proposal stays pending until it is applied.
+     */
+    void end(long call, ProposalOutcome outcome, Throwable cause) {
+        if (outcome != ProposalOutcome.COMMITTED) {
+            Sent ended = sent.remove(call);
+            if (ended != null) {
+                ended.proposed().end(outcome, cause);
+            }
+        }
+    }
+
+    /**
+     * Handles a leader change. Proposals sent to an earlier leader fail with an unknown outcome, because the new leader
+     * may or may not commit them.
+     */
+    void leads(String leader) {
+        sent.forEach((call, each) -> {
+            if (!each.leader().equals(leader)) {
+                end(call, ProposalOutcome.UNKNOWN, new IOException("the leader has changed"));
+            }
+        });
+    }
+}

@@ -1,0 +1,280 @@
+package io.mq.cluster.ratis;
+
+import io.mq.core.error.Deadlines;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * This node's replica of a shard. Creates and reopens the shard's Raft log, and reports its Raft state.
+ *
+ * <p>Thread-safe.
+ */
+public final class ShardReplica {
+
+    /**
+     * The maximum lag at which a replica counts as caught up. This exceeds the number of entries normally in flight.
+     */
+    static final long LAG_ENTRIES_MAX = 100;
+
+    /** Allows time to close the log and to read all of it again, which can be 1 GiB. */
+    private static final Duration REOPEN_TIMEOUT = RatisNode.CLOSE_TIMEOUT.multipliedBy(2);
+
+    private final RatisNode node;
+    private final String shard;
+
+    public ShardReplica(RatisNode node, String shard) {
+        this.node = node;
+        this.shard = shard;
+    }
+
+    public String shard() {
+        return shard;
+    }
+
+    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
+    public boolean isHere() {
+        if (!node.isStarted()) {
+            return false;
+        }
+        RaftGroupId group = node.group(shard);
+        for (RaftGroupId found : node.server().getGroupIds()) {
+            if (found.equals(group)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether the Raft log is open. Ratis closes it after a disk failure, or when the other replicas no longer
+     * count this replica as a member.
+     */
+    public boolean isOpen() throws IOException {
+        return !division().getInfo().getLifeCycleState().isClosingOrClosed();
+    }
+
+    /**
+     * Returns the reason why the Raft log must be reopened, or empty if there is none. Does not check
+     * {@link #isVoterByNameOnly}.
+     */
+    public Optional<String> whyToReopen() {
+        ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
+        Optional<Throwable> appendsEnded = stateMachine.appendsEnded();
+        if (stateMachine.isOutvoted()) {
+            return Optional.of("other replicas report that this replica is not a voter");
+        } else if (appendsEnded.isPresent()) {
+            return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
+        } else if (stateMachine.installation().isAbandoned()) {
+            return Optional.of("no leader has asked for the result of the snapshot installation");
+        } else if (isObserverByNameOnly()) {
+            return Optional.of("the replica has become an observer");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether this replica is configured as an observer but still runs as a voter. It would then start an
+     * election when the leader fails, and be rejected. Ratis can promote a running observer, but applies a demotion
+     * only when it opens the log.
+     */
+    boolean isObserverByNameOnly() {
+        try {
+            Division division = division();
+            return isObserver(division) && division.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether a replica is an observer according to the configuration in its own log. */
+    static boolean isObserver(Division replica) {
+        return replica.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
+                .anyMatch(peer -> peer.getId().equals(replica.getId()));
+    }
+
+    /**
+     * Returns whether this replica is configured as a voter, but Ratis is still waiting for the leader to confirm that
+     * it has caught up. This is normal for a moment. However, a leader never sends the confirmation to a replica that
+     * was added as an observer.
+     */
+    public boolean isVoterByNameOnly() {
+        try {
+            Division division = division();
+            RaftConfiguration replicas = division.getRaftConf();
+            boolean isVoter = replicas.getPreviousPeers().isEmpty()
+                    && replicas.getCurrentPeers().stream()
+                            .anyMatch(peer -> peer.getId().equals(division.getId()));
+            return isVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. */
+    public void reopen() throws IOException {
+        RaftServer server = node.server();
+        RaftGroup group = RaftGroup.valueOf(node.group(shard));
+        RatisLog log = node.log(shard);
+        log.reopening();
+        try {
+            Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
+                require(server.groupManagement(GroupManagementRequest.newRemove(
+                        node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
+                require(server.groupManagement(
+                        GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, false)));
+            });
+            log.reopened();
+        } catch (IOException | RuntimeException e) {
+            // Ratis may still hold the log's files, so only a restart can recover.
+            log.stateMachine().failed(e);
+            throw e;
+        }
+    }
+
+    /** Creates the shard's Raft group with this replica as its only member. */
+    public void form() throws IOException {
+        begin(RaftGroup.valueOf(node.group(shard), node.self()));
+    }
+
+    /** Creates an empty replica, which waits for the leader to add it to the Raft group. */
+    public void await() throws IOException {
+        begin(RaftGroup.valueOf(node.group(shard)));
+    }
+
+    private void begin(RaftGroup group) throws IOException {
+        RaftServer server = node.server();
+        require(server.groupManagement(
+                GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, true)));
+    }
+
+    private void require(RaftClientReply reply) throws IOException {
+        if (!reply.isSuccess()) {
+            throw new IOException("the Raft log of shard %s cannot be opened".formatted(shard), reply.getException());
+        }
+    }
+
+    /**
+     * Returns the leader known to this node. The local replica is returned only once it has applied all entries
+     * committed by earlier leaders.
+     */
+    public Optional<String> leader() {
+        try {
+            DivisionInfo info = division().getInfo();
+            return Optional.ofNullable(info.getLeaderId())
+                    .map(RaftPeerId::toString)
+                    .filter(id -> !id.isEmpty() && (!info.isLeader() || info.isLeaderReady()));
+        } catch (IOException | IllegalStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns whether this replica has applied nearly all committed entries. A follower learns the leader's commit
+     * index from appends, so the result is false while the follower needs a snapshot.
+     */
+    public boolean isUpToDate() throws IOException {
+        Division division = division();
+        DivisionInfo info = division.getInfo();
+        RaftPeerId leader = info.getLeaderId();
+        return info.isLeader()
+                || division.getCommitInfos().stream()
+                        .filter(each ->
+                                leader != null && each.getServer().getId().equals(leader.toByteString()))
+                        .anyMatch(each -> each.getCommitIndex() - info.getLastAppliedIndex() <= LAG_ENTRIES_MAX);
+    }
+
+    /** A replica's applied index and the commit index known to it. */
+    public record Progress(long appliedIndex, long commitIndex) {}
+
+    public Progress progress() throws IOException {
+        Division division = division();
+        return new Progress(
+                division.getInfo().getLastAppliedIndex(), division.getRaftLog().getLastCommittedIndex());
+    }
+
+    /**
+     * Returns the time since this follower last heard from its leader, or an effectively infinite duration if it is not
+     * a follower.
+     */
+    public Duration sinceLeaderWasHeard() throws IOException {
+        RoleInfoProto role = division().getInfo().getRoleInfoProto();
+        return role.hasFollowerInfo()
+                ? Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs())
+                : ChronoUnit.FOREVER.getDuration();
+    }
+
+    /** @throws IOException if this node has no replica of the shard, or the replica's log is closed */
+    public ShardStatus status() throws IOException {
+        Division division = division();
+        DivisionInfo info = division.getInfo();
+        RaftPeerId leader = info.getLeaderId();
+        TermIndex last = lastEntry(division);
+        RaftConfiguration replicas = division.getRaftConf();
+        return new ShardStatus(
+                info.isLeader() && info.isLeaderReady(),
+                info.getCurrentTerm(),
+                Optional.ofNullable(leader).map(RaftPeerId::toString).filter(id -> !id.isEmpty()),
+                ids(replicas.getCurrentPeers()),
+                ids(replicas.getCurrentPeers(RaftPeerRole.LISTENER)),
+                replicas.getPreviousPeers().isEmpty()
+                        && replicas.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex(),
+                last == null ? new LogEnd(0, -1) : new LogEnd(last.getTerm(), last.getIndex()),
+                matching(division));
+    }
+
+    private static Set<String> ids(Collection<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private TermIndex lastEntry(Division division) throws IOException {
+        try {
+            return division.getRaftLog().getLastEntryTermIndex();
+        } catch (IllegalStateException e) {
+            throw new IOException("the Raft log of shard %s is closed on this node".formatted(shard), e);
+        }
+    }
+
+    /** Returns the match index of each follower, or an empty map if this replica is not the leader. */
+    static Map<String, Long> matching(Division division) {
+        if (!division.getInfo().isLeader()) {
+            return Map.of();
+        }
+        Map<String, Long> matching = new HashMap<>();
+        // Ratis lists the followers and their match indexes in the same order.
+        List<ServerRpcProto> followers =
+                division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        long[] indexes = division.getInfo().getFollowerMatchIndices();
+        for (int i = 0; indexes != null && i < Math.min(followers.size(), indexes.length); i++) {
+            matching.put(followers.get(i).getId().getId().toStringUtf8(), indexes[i]);
+        }
+        return matching;
+    }
+
+    private Division division() throws IOException {
+        return node.server().getDivision(node.group(shard));
+    }
+}

@@ -1,0 +1,307 @@
+package io.mq.cluster.ratisfixes;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ConcurrentUtils;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
+
+/**
+ * Orders the requests that one follower's Raft log receives. Ratis 3.2.2 validates and accepts an append, but writes it
+ * later on the common pool. Until then it validates other requests against a log that is about to change. This class
+ * therefore enforces these rules (docs/decisions/0013):
+ *
+ * <ul>
+ *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to
+ *     another term.
+ *   <li>A request without entries does not advance the commit index while an append is unfinished.
+ *   <li>Votes and elections wait until the log contains all accepted entries.
+ *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those entries in memory.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+public final class AppendSequencer {
+
+    /**
+     * Limits unfinished appends. A leader normally has two outstanding, but sends more after each timeout, which would
+     * fill a stuck follower's heap.
+     */
+    static final int UNFINISHED_MAX = 6;
+
+    private static final long POLL_MILLIS = 5;
+
+    /**
+     * How long a vote waits for appends. After this time the candidate has retried, or has won without this replica.
+     */
+    private static final long VOTE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * Runs retries outside the common pool. Ratis may block while accepting an append, and needs the common pool to
+     * write appends.
+     */
+    private static final Executor LATER = CompletableFuture.delayedExecutor(
+            POLL_MILLIS,
+            TimeUnit.MILLISECONDS,
+            Executors.newCachedThreadPool(ConcurrentUtils.newThreadFactory("mq-appends")));
+
+    private final Consumer<Throwable> onAppendsEnded;
+
+    /** Held while Ratis validates a request, but not while it writes. Guards the fields below. */
+    private final Lock checking = new ReentrantLock();
+
+    private final Condition appendFinished = checking.newCondition();
+    private final Queue<Append> waiting = new ArrayDeque<>();
+
+    /** The appends that were passed to Ratis and have no reply yet. */
+    private final List<Append> accepted = new ArrayList<>();
+
+    private final UnappliedEntries unapplied = new UnappliedEntries();
+    private boolean isRetryScheduled;
+
+    /** The limit on unapplied bytes, or 0 until the first append reads it from the Ratis configuration. */
+    private long unappliedBytesMax;
+
+    private record Append(
+            RaftServer server,
+            Division replica,
+            AppendEntriesRequestProto request,
+            CompletableFuture<AppendEntriesReplyProto> reply) {
+
+        long firstIndex() {
+            return request.getEntries(0).getIndex();
+        }
+
+        TermIndex last() {
+            return TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
+        }
+
+        boolean conflictsWith(Append other) {
+            return request.getLeaderTerm() != other.request.getLeaderTerm()
+                    || (firstIndex() <= other.last().getIndex() && other.firstIndex() <= last().getIndex());
+        }
+    }
+
+    /** @param onAppendsEnded called when Ratis can append no more entries until the log is reopened */
+    public AppendSequencer(Consumer<Throwable> onAppendsEnded) {
+        this.onAppendsEnded = onAppendsEnded;
+    }
+
+    /** @throws IOException if too many appends are unfinished; the leader then resends the request */
+    CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, Division replica, AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() == 0) {
+            return heartbeat(server, request);
+        }
+        Append append = new Append(server, replica, committingOnlyItsEntries(request), new CompletableFuture<>());
+        checking.lock();
+        try {
+            if (waiting.size() + accepted.size() >= UNFINISHED_MAX) {
+                throw new IOException("this replica has yet to write %d earlier appends".formatted(UNFINISHED_MAX));
+            }
+            waiting.add(append);
+        } finally {
+            checking.unlock();
+        }
+        passWaiting();
+        return append.reply;
+    }
+
+    /**
+     * Caps the commit index at the request's last entry. If a request has no previous entry, Ratis would commit one
+     * index further, where the log may hold an obsolete entry.
+     */
+    private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
+        long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
+        return request.hasPreviousLog() || request.getLeaderCommit() <= last
+                ? request
+                : request.toBuilder().setLeaderCommit(last).build();
+    }
+
+    /**
+     * Passes a heartbeat to Ratis, without its commit index if an append is unfinished. Ratis would match the heartbeat
+     * against an accepted entry, but commit the entry that is on disk at that index. That may be an obsolete entry of
+     * an earlier term. A heartbeat must never wait, or the leader would step down.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
+            throws IOException {
+        if (checking.tryLock()) {
+            try {
+                if (accepted.isEmpty()) {
+                    return server.appendEntriesAsync(request);
+                }
+            } finally {
+                checking.unlock();
+            }
+        }
+        return server.appendEntriesAsync(
+                request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
+    }
+
+    /**
+     * Runs a vote or the start of an election once the log contains all accepted entries. Otherwise this replica could
+     * acknowledge an entry to the old leader after voting for a candidate that lacks the entry.
+     *
+     * @throws IOException if the accepted entries do not reach the log in time
+     */
+    <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
+        long start = System.nanoTime();
+        checking.lock();
+        try {
+            while (!accepted.stream().allMatch(each -> each.replica.getRaftLog().contains(each.last()))) {
+                if (System.nanoTime() - start > VOTE_WAIT_NANOS) {
+                    throw new IOException("this replica takes no part in an election while it appends to its log");
+                }
+                var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            return decision.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while an election waited for appends");
+        } finally {
+            checking.unlock();
+        }
+    }
+
+    /**
+     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot, and never replies to them.
+     */
+    void snapshotInstalled() {
+        List<Append> dropped = new ArrayList<>();
+        checking.lock();
+        try {
+            dropped.addAll(accepted);
+            dropped.addAll(waiting);
+            accepted.clear();
+            waiting.clear();
+        } finally {
+            checking.unlock();
+        }
+        if (!dropped.isEmpty()) {
+            IOException why = new IOException("a snapshot was installed in the meantime");
+            dropped.forEach(each -> each.reply.completeExceptionally(why));
+            onAppendsEnded.accept(why);
+        }
+    }
+
+    private void passWaiting() {
+        while (true) {
+            Append next;
+            CompletableFuture<AppendEntriesReplyProto> answer;
+            checking.lock();
+            try {
+                next = waiting.peek();
+                if (next == null || accepted.stream().anyMatch(next::conflictsWith)) {
+                    return;
+                }
+                if (!hasCapacity(next)) {
+                    scheduleRetry();
+                    return;
+                }
+                accepted.add(waiting.remove());
+                answer = pass(next);
+                unapplied.took(next.firstIndex(), next.last().getIndex(), next.request.getSerializedSize());
+            } finally {
+                checking.unlock();
+            }
+            finishWhenAnswered(next, answer);
+        }
+    }
+
+    /**
+     * Returns whether the limit on unapplied bytes allows the append. Uncommitted entries alone never block an append,
+     * because that append may be needed to commit them.
+     */
+    private boolean hasCapacity(Append next) {
+        DivisionInfo info = next.replica.getInfo();
+        long applied = info.getLastAppliedIndex();
+        return info.getLifeCycleState().isClosingOrClosed()
+                || unapplied.bytesBehind(applied) <= unappliedBytesMax(next.server)
+                || applied >= next.replica.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Returns the limit on unapplied bytes, which equals the size of Ratis's segment cache. */
+    private long unappliedBytesMax(RaftServer server) {
+        if (unappliedBytesMax == 0) {
+            unappliedBytesMax = Log.segmentCacheSizeMax(server.getProperties()).getSize();
+        }
+        return unappliedBytesMax;
+    }
+
+    private void scheduleRetry() {
+        if (isRetryScheduled) {
+            return;
+        }
+        isRetryScheduled = true;
+        LATER.execute(() -> {
+            checking.lock();
+            try {
+                isRetryScheduled = false;
+            } finally {
+                checking.unlock();
+            }
+            passWaiting();
+        });
+    }
+
+    private static CompletableFuture<AppendEntriesReplyProto> pass(Append append) {
+        try {
+            return append.server.appendEntriesAsync(append.request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
+        // An immediate rejection has appended nothing, so it does not affect later appends.
+        boolean isRefused = answer.isCompletedExceptionally();
+        var unused = answer.whenComplete((reply, failure) -> {
+            // Remove the append before replying, so that the leader's next heartbeat can advance the commit index.
+            boolean isAwaited = remove(append);
+            if (failure == null) {
+                append.reply.complete(reply);
+            } else {
+                append.reply.completeExceptionally(failure);
+                if (!isRefused) {
+                    onAppendsEnded.accept(JavaUtils.unwrapCompletionException(failure));
+                }
+            }
+            if (isAwaited) {
+                passWaiting();
+            }
+        });
+    }
+
+    /** Removes a finished append, and returns whether other appends are waiting. */
+    @SuppressWarnings("ReferenceEquality") // equals() would compare every byte of the requests.
+    private boolean remove(Append finished) {
+        checking.lock();
+        try {
+            accepted.removeIf(each -> each == finished);
+            appendFinished.signalAll();
+            return !waiting.isEmpty();
+        } finally {
+            checking.unlock();
+        }
+    }
+}

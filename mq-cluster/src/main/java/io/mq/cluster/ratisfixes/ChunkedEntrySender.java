@@ -1,0 +1,98 @@
+package io.mq.cluster.ratisfixes;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * Sends each large entry to a follower in chunks, one per request. Heartbeats can pass between the chunks, so the
+ * leader keeps its leadership, and neither side needs the whole entry in memory.
+ *
+ * <p>Ratis is unaware of chunks, and advances the follower's next index after each request. This class resets the index
+ * until the last chunk is sent. If Ratis itself rewinds the index after a lost request, the entry is sent again from
+ * the start.
+ *
+ * <p>Confined to the appender's thread unless noted otherwise.
+ */
+final class ChunkedEntrySender {
+
+    /**
+     * A suffix for the recipient's peer id on chunk requests. It makes version 0.2.0, which does not support chunks,
+     * reject them as misaddressed.
+     */
+    private static final ByteString IN_PIECES = ByteString.copyFromUtf8("/pieces");
+
+    private final FollowerInfo follower;
+
+    /** The index of the entry most recently sent in chunks. */
+    private long index;
+
+    /** The offset of the next chunk, or 0 if no entry is partly sent. Also read by other threads. */
+    private volatile int offset;
+
+    /** The expected next index of the follower. A different value means that Ratis has rewound it. */
+    private long nextIndex;
+
+    ChunkedEntrySender(FollowerInfo follower) {
+        this.follower = follower;
+    }
+
+    static boolean isFor(ByteString recipient, ByteString replica) {
+        return recipient.equals(replica) || recipient.equals(replica.concat(IN_PIECES));
+    }
+
+    /** Returns whether an entry is partly sent. Thread-safe. */
+    boolean isUnderWay() {
+        return offset > 0;
+    }
+
+    /**
+     * Points the follower's next index back at the partly sent entry. Call this before Ratis builds the next request.
+     */
+    void goOn() {
+        if (isUnderWay()) {
+            if (follower.getNextIndex() == nextIndex) {
+                follower.setNextIndex(index);
+                nextIndex = index;
+            } else {
+                offset = 0;
+            }
+        }
+    }
+
+    /**
+     * Returns the request to send: either the entries before the first large entry, or the next chunk of that large
+     * entry.
+     *
+     * @param logged the request that Ratis built from its log, with at least one entry
+     */
+    AppendEntriesRequestProto next(AppendEntriesRequestProto logged, LargeContents contents) throws IOException {
+        List<LogEntryProto> entries = logged.getEntriesList();
+        int small = 0;
+        while (small < entries.size() && !contents.isPlaceholder(entries.get(small))) {
+            small++;
+        }
+        if (small == entries.size()) {
+            return logged;
+        }
+        AppendEntriesRequestProto.Builder sent = logged.toBuilder().clearEntries();
+        if (small > 0) {
+            return sent.addAllEntries(entries.subList(0, small)).build();
+        }
+        LogEntryProto placeholder = entries.get(0);
+        if (placeholder.getIndex() != index) {
+            index = placeholder.getIndex();
+            offset = 0;
+        }
+        LogEntryProto piece = contents.withPiece(placeholder, offset);
+        offset = contents.nextOffset(piece);
+        nextIndex = index + 1;
+        ByteString recipient = logged.getServerRequest().getReplyId();
+        return sent.addEntries(piece)
+                .setServerRequest(logged.getServerRequest().toBuilder().setReplyId(recipient.concat(IN_PIECES)))
+                .build();
+    }
+}

@@ -1,0 +1,132 @@
+package io.mq.cluster.ratisfixes;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * Wraps the Ratis server to guard it against requests from other nodes. The wrapper
+ * {@linkplain AppendSequencer orders appends}, and rejects requests while a log is opening or closing.
+ *
+ * <p>It also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that has lost
+ * its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id until it is
+ * replaced. If the new replica accepted those requests, it would start an election before it is a voter, be rejected,
+ * and shut down.
+ */
+public final class GuardedServer {
+
+    private GuardedServer() {}
+
+    public static RaftServer of(RaftServer server) {
+        return (RaftServer) Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
+                    Optional<RaftRpcRequestProto> head =
+                            arguments != null && arguments.length == 1 ? head(arguments[0]) : Optional.empty();
+                    return head.isPresent()
+                            ? guard(server, recipient(server, head.get()), method, arguments[0])
+                            : invoke(server, method, arguments);
+                });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to its caller.
+    private static Object guard(RaftServer server, Division replica, Method method, Object request) throws IOException {
+        if (!(replica.getStateMachine() instanceof ReplicationHooks hooks)) {
+            return invoke(server, method, request);
+        }
+        if (!hooks.isTakingRequests()) {
+            throw new IOException("the log of replica %s is not open".formatted(server.getId()));
+        }
+        if (request instanceof AppendEntriesRequestProto sent
+                && method.getName().equals("appendEntriesAsync")) {
+            return append(server, replica, hooks.appends(), sent);
+        }
+        if (request instanceof StartLeaderElectionRequestProto
+                || (request instanceof RequestVoteRequestProto vote && !vote.getPreVote())) {
+            return hooks.appends().whenLogIsComplete(() -> invoke(server, method, request));
+        }
+        Object answer = invoke(server, method, request);
+        if (answer instanceof InstallSnapshotReplyProto reply
+                && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
+            hooks.appends().snapshotInstalled();
+        }
+        return answer;
+    }
+
+    private static CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, Division replica, AppendSequencer appends, AppendEntriesRequestProto sent)
+            throws IOException {
+        if (sent.getEntriesCount() == 0) {
+            return appends.append(server, replica, sent);
+        }
+        AppendEntriesRequestProto logged = asLogged(sent, replica.getStateMachine());
+        CompletableFuture<AppendEntriesReplyProto> reply = appends.append(server, replica, logged);
+        // A non-final chunk of a large entry appends nothing, but the leader expects an append reply, not a heartbeat
+        // reply.
+        return logged.getEntriesCount() > 0
+                ? reply
+                : reply.thenApply(each -> each.toBuilder().setIsHearbeat(false).build());
+    }
+
+    private static AppendEntriesRequestProto asLogged(AppendEntriesRequestProto sent, StateMachine replica)
+            throws IOException {
+        AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
+                ? owner.largeContents().keep(sent)
+                : sent;
+        return replica instanceof Payloads.StoragePolicy keeper && keeper.isKeepingPayloads() ? Payloads.separated(rest) : rest;
+    }
+
+    private static Object invoke(RaftServer server, Method method, Object... arguments) throws IOException {
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            Throwables.throwIfUnchecked(e.getCause());
+            throw IOUtils.asIOException(e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Division recipient(RaftServer server, RaftRpcRequestProto head) throws IOException {
+        RaftPeerId self = server.getId();
+        if (!ChunkedEntrySender.isFor(head.getReplyId(), self.toByteString())) {
+            throw new IOException("replica %s is gone; %s is at its address now"
+                    .formatted(head.getReplyId().toStringUtf8(), self));
+        }
+        return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    }
+
+    /** Returns the header of a replica-to-replica request, or empty for any other argument. */
+    private static Optional<RaftRpcRequestProto> head(Object argument) {
+        if (argument instanceof AppendEntriesRequestProto request) {
+            return Optional.of(request.getServerRequest());
+        } else if (argument instanceof RequestVoteRequestProto request) {
+            return Optional.of(request.getServerRequest());
+        } else if (argument instanceof InstallSnapshotRequestProto request) {
+            return Optional.of(request.getServerRequest());
+        } else if (argument instanceof StartLeaderElectionRequestProto request) {
+            return Optional.of(request.getServerRequest());
+        } else if (argument instanceof ReadIndexRequestProto request) {
+            return Optional.of(request.getServerRequest());
+        }
+        return Optional.empty();
+    }
+}

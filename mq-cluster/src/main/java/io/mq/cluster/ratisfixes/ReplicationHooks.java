@@ -1,0 +1,26 @@
+package io.mq.cluster.ratisfixes;
+
+/**
+ * The state machine's hooks for {@link RetryingAppender} and {@link GuardedServer}.
+ *
+ * <p>The hooks let a leader notify followers of a commit immediately. Ratis alone would wait for the next entry or
+ * heartbeat, which delays clients that are waiting at a follower. They also control when requests from other replicas
+ * are accepted.
+ */
+public interface ReplicationHooks {
+
+    /** Registers a callback that sends the current commit index to one follower. */
+    void following(Runnable wake);
+
+    /** Removes a callback that was registered with {@link #following}. */
+    void followingEnds(Runnable wake);
+
+    /**
+     * Returns whether requests from other replicas are accepted. They keep sending while the log is reopened, and Ratis
+     * 3.2.2 fails to open a log that receives a request at that time.
+     */
+    boolean isTakingRequests();
+
+    /** Returns the object that orders the requests to this replica's log while the log is open. */
+    AppendSequencer appends();
+}

@@ -1,0 +1,228 @@
+package io.mq.cluster.ratisfixes;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+
+/**
+ * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around three
+ * problems in Ratis 3.2.2:
+ *
+ * <ul>
+ *   <li>The appender fails if it reads a purged entry, and is never restarted (RATIS-2499). This happens when a
+ *     returning follower replies between the appender's check for the entry and its read. The follower would receive
+ *     nothing more from this leader. This class continues after a failure, and keeps its state for the follower.
+ *   <li>Replies are lost when a connection breaks. Ratis learns the follower's position only from the reply to the next
+ *     entry, not from heartbeats, so the last publish could wait forever. This class resends unacknowledged entries.
+ *   <li>Ratis keeps reading the log for an unresponsive follower. If a new replica at the same address rejects the
+ *     requests, Ratis loads the whole log into memory repeatedly. This class sends only heartbeats until the follower
+ *     replies.
+ * </ul>
+ */
+final class RetryingAppender extends GrpcLogAppender {
+
+    private static final Logger LOG = System.getLogger(RetryingAppender.class.getName());
+
+    private static final long PAUSE_MILLIS = 50;
+
+    /** A follower that has replied within this time counts as responsive. */
+    private static final long ANSWERING_MILLIS = 500;
+
+    /** A follower that has not replied for this long, which is several heartbeats, is sent only heartbeats. */
+    private static final long SILENT_MILLIS = 2_000;
+
+    private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** After this many failures, the appender is assumed to be stuck and is replaced. */
+    private static final int FAILURES_MAX = 100;
+
+    /**
+     * How long entries may be unacknowledged, with no request pending, before they are resent. The delay allows for
+     * replies that are still being processed.
+     */
+    private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ChunkedEntrySender pieces;
+
+    /**
+     * The lowest index that this appender has sent. This field and those below are confined to the appender's thread.
+     */
+    private long firstSent = Long.MAX_VALUE;
+
+    /** The time since which sent entries have been unacknowledged with no request pending, or 0. */
+    private long lostNanos;
+
+    /** The time at which the Raft configuration was last sent to the follower, or 0 if never. */
+    private long configurationNanos;
+
+    RetryingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+        this.pieces = new ChunkedEntrySender(follower);
+    }
+
+    @Override
+    public void run() throws IOException {
+        if (getServer().getStateMachine() instanceof ReplicationHooks hooks) {
+            Runnable wake = this::notifyImmediately;
+            hooks.following(wake);
+            try {
+                runWithRetries();
+            } finally {
+                hooks.followingEnds(wake);
+            }
+        } else {
+            runWithRetries();
+        }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Omits the Raft configuration from most repeats of this request, which is resent while the follower fetches a
+     * snapshot. Each time the follower receives a configuration, it briefly has none. If it starts an election at that
+     * moment, it concludes that it was removed and shuts down.
+     */
+    @Override
+    public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
+        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
+        long now = System.nanoTime();
+        boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
+        // A new follower always needs the configuration to identify the leader.
+        if (isKnown && !getLeaderState().isFollowerBootstrapping(getFollower())) {
+            return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+        }
+        configurationNanos = now;
+        return request;
+    }
+
+    @Override
+    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean isHeartbeat)
+            throws RaftLogIOException {
+        pieces.goOn();
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isSilent());
+        if (request == null || request.getEntriesCount() == 0) {
+            return request;
+        }
+        firstSent = Math.min(firstSent, request.getEntries(0).getIndex());
+        AppendEntriesRequestProto whole = Payloads.whole(request);
+        try {
+            return getServer().getStateMachine() instanceof LargeContents.Owner owner
+                    ? pieces.next(whole, owner.largeContents())
+                    : whole;
+        } catch (IOException e) {
+            throw new RaftLogIOException("an entry cannot be read: %s".formatted(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * {@inheritDoc} An unresponsive follower is contacted only at the heartbeat interval, even if entries are waiting.
+     */
+    @Override
+    public long getWaitTimeMs() {
+        return isSilent() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+    }
+
+    private boolean isSilent() {
+        return answeredMillisAgo() > SILENT_MILLIS;
+    }
+
+    private long answeredMillisAgo() {
+        return getFollower().getLastRpcResponseTime().elapsedTimeMs();
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Skips needless wake-ups. Ratis wakes every appender for each entry, reply and commit. With two followers that
+     * makes ten wake-ups per entry, and eight of them find nothing to send.
+     */
+    @Override
+    public void notifyLogAppender() {
+        if (hasWork()) {
+            super.notifyLogAppender();
+        }
+    }
+
+    private boolean hasWork() {
+        try {
+            return pieces.isUnderWay()
+                    || super.shouldSendAppendEntries()
+                    || getLeaderState().isFollowerBootstrapping(getFollower());
+        } catch (IllegalStateException e) {
+            // The log is closed. Wake the appender so that it, and not the notifying thread, handles the failure.
+            return true;
+        }
+    }
+
+    @Override
+    public boolean shouldSendAppendEntries() {
+        sendAgainWhatIsLost();
+        return pieces.isUnderWay() || super.shouldSendAppendEntries();
+    }
+
+    /** Rewinds the follower's next index if replies were lost. The follower ignores entries that it already has. */
+    private void sendAgainWhatIsLost() {
+        long unsure = Math.max(getFollower().getMatchIndex() + 1, firstSent);
+        long unknown = Math.max(unsure, getRaftLog().getStartIndex());
+        if (unknown >= getFollower().getNextIndex() || hasPendingDataRequests()) {
+            lostNanos = 0;
+            return;
+        }
+        long now = System.nanoTime();
+        if (lostNanos == 0) {
+            lostNanos = now;
+        } else if (now - lostNanos > LOST_NANOS) {
+            lostNanos = 0;
+            getFollower().computeNextIndex(next -> Math.min(next, unknown));
+        }
+    }
+
+    /** Sends the commit index to the follower now. An unresponsive follower gets the index after it replies again. */
+    private void notifyImmediately() {
+        boolean isThere = answeredMillisAgo() < ANSWERING_MILLIS;
+        // An append carries the commit index anyway, and a concurrent heartbeat would not advance it.
+        if (isThere && !hasPendingDataRequests() && !hasAppendEntries()) {
+            triggerHeartbeat();
+        }
+    }
+
+    private void runWithRetries() throws IOException {
+        for (int failures = 1; ; failures++) {
+            try {
+                super.run();
+                return;
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException | RuntimeException e) {
+                if (!isRunning()) {
+                    return;
+                }
+                LOG.log(Level.INFO, "Replication to {0} failed and will be retried: {1}", getFollowerId(), e);
+                if (failures == FAILURES_MAX) {
+                    getLeaderState().restart(this);
+                    return;
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() throws InterruptedIOException {
+        try {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while replication was paused");
+        }
+    }
+}

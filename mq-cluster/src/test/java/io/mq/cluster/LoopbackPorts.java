@@ -1,0 +1,63 @@
+package io.mq.cluster;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+
+/**
+ * Allocates loopback ports for test nodes. A port is unbound until its node starts, and during restarts, so another
+ * process could take it. Each process therefore reserves a range by listening on its first port, and hands out the
+ * remaining ports in turn.
+ */
+public final class LoopbackPorts {
+
+    /** The ranges lie below mq's default ports, those of the system tests, and those of outgoing connections. */
+    private static final int FROM = 2_000;
+
+    private static final int TO = 7_000;
+    private static final int RANGE = 500;
+
+    /** Stays open until the process exits. */
+    private static final ServerSocket RESERVATION = reserveRange();
+
+    /** Guarded by the class. */
+    private static int lastOffset;
+
+    private LoopbackPorts() {}
+
+    /** Returns the first of two consecutive free ports: a node uses the second for its Raft log. */
+    public static synchronized int free() {
+        for (int tried = 0; tried < RANGE / 2; tried++) {
+            lastOffset = lastOffset % (RANGE - 2) + 2;
+            int port = RESERVATION.getLocalPort() + lastOffset;
+            if (isFree(port) && isFree(port + 1)) {
+                return port;
+            }
+        }
+        throw new IllegalStateException("the %d ports from %d are in use".formatted(RANGE, RESERVATION.getLocalPort()));
+    }
+
+    private static ServerSocket reserveRange() {
+        IOException taken = null;
+        for (int first = FROM; first < TO; first += RANGE) {
+            try {
+                return listen(first);
+            } catch (IOException e) {
+                taken = e;
+            }
+        }
+        throw new IllegalStateException("all port ranges from %d to %d are reserved".formatted(FROM, TO), taken);
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = listen(port)) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+    }
+}

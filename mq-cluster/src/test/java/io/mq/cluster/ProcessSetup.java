@@ -1,0 +1,29 @@
+package io.mq.cluster;
+
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.extension.Extension;
+
+/** Sets process-wide state before the first test, so that it does not depend on which class runs first. */
+public final class ProcessSetup implements Extension {
+
+    /**
+     * These loggers print every setting at startup, and a stack trace for each lost request. The list keeps them
+     * reachable, because a garbage-collected logger loses its level.
+     */
+    private static final List<Logger> NOISY_LOGGERS = Stream.of(
+                    "org.apache.ratis.grpc.server",
+                    "org.apache.ratis.grpc.GrpcConfigKeys",
+                    "org.apache.ratis.server.RaftServerConfigKeys")
+            .map(Logger::getLogger)
+            .toList();
+
+    static {
+        NOISY_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
+        // Awaitility would fail whichever test is waiting, even if the thread belongs to another test.
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
+    }
+}

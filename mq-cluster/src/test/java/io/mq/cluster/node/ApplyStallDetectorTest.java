@@ -1,0 +1,41 @@
+package io.mq.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cluster.ratis.ShardReplica.Progress;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ApplyStallDetectorTest {
+
+    private static final long SECONDS = ApplyStallDetector.STALLED_AFTER.toSeconds();
+
+    private final AtomicLong clock = new AtomicLong();
+    private final ApplyStallDetector watch = new ApplyStallDetector(clock::get);
+
+    private boolean isStalledAfter(long seconds, long applied, long committed) {
+        clock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+        return watch.isStalled(new Progress(applied, committed));
+    }
+
+    @Test
+    void replicaIsStalledWhileCommittedEntriesWaitForLong() {
+        assertThat(LongStream.range(0, SECONDS)).noneMatch(second -> isStalledAfter(1, 3, 4 + second));
+        assertThat(isStalledAfter(1, 3, 99)).isTrue();
+        assertThat(isStalledAfter(1, 4, 99)).isFalse();
+    }
+
+    @Test
+    void idleOrSlowReplicaIsNotStalled() {
+        assertThat(LongStream.range(0, 2 * SECONDS)).noneMatch(second -> isStalledAfter(1, 3, 3));
+        assertThat(LongStream.range(0, 2 * SECONDS)).noneMatch(second -> isStalledAfter(1, 3 + second, 1_000));
+    }
+
+    @Test
+    void pauseOfTheWholeProcessIsNoStall() {
+        assertThat(isStalledAfter(1, 3, 4)).isFalse();
+        assertThat(isStalledAfter(10 * SECONDS, 3, 4)).isFalse();
+    }
+}

@@ -1,0 +1,134 @@
+package io.mq.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks that exactly one node forms a cluster, whichever nodes start and in whatever order. */
+class BootstrapDecisionTest {
+
+    private static final UUID CLUSTER = UUID.fromString("6c2cd3a1-8d5e-4f0e-9f30-0c6e4f1f6d01");
+
+    private static final NodeInfo A = NodeInfos.of("a");
+    private static final NodeInfo B = NodeInfos.of("b");
+    private static final NodeInfo C = NodeInfos.of("c");
+    private static final NodeInfo D = NodeInfos.of("d");
+
+    private static NodeInfo withData(NodeInfo node) {
+        return new NodeInfo(
+                node.addresses(),
+                node.peerId(),
+                node.cluster(),
+                node.clusterAddress(),
+                node.raftAddress(),
+                true,
+                false,
+                true,
+                1,
+                FeatureLevels.NEWEST,
+                FeatureLevels.FIRST,
+                node.masterKeys());
+    }
+
+    private static ClusterConfig listed() {
+        List<HostAndPort> seeds = Stream.of("a", "b", "c")
+                .map(host -> new HostAndPort(host, 7800))
+                .toList();
+        return ClusterConfigs.plain("any", seeds.get(0), seeds);
+    }
+
+    private static ClusterConfig named() {
+        return ClusterConfigs.named("any", new HostAndPort("any", 7800), "mq.example", 3);
+    }
+
+    private static void assertWaits(BootstrapDecision step, String reason) {
+        assertThat(step)
+                .isInstanceOfSatisfying(
+                        BootstrapDecision.Wait.class, wait -> assertThat(wait.reason()).contains(reason));
+    }
+
+    private static List<NodeInfo> forming(List<NodeInfo> present, ClusterConfig config) {
+        List<NodeInfo> forming = new ArrayList<>();
+        for (NodeInfo node : present) {
+            if (BootstrapDecision.of(node, present, 0, config) instanceof BootstrapDecision.Form) {
+                forming.add(node);
+            }
+        }
+        return forming;
+    }
+
+    @Test
+    void oneOfAllListedNodesForms() {
+        assertThat(forming(List.of(C, A, B), listed())).containsExactly(A);
+        assertWaits(BootstrapDecision.of(A, List.of(A, C), 0, listed()), "b:7800 is missing");
+        assertWaits(BootstrapDecision.of(B, List.of(C, A, B), 0, listed()), "the node at a:7800 is about to form");
+    }
+
+    @Test
+    void oneOfAsManyNodesAsWereSetForms() {
+        assertThat(forming(List.of(C, B, D), named())).containsExactly(B);
+        assertWaits(BootstrapDecision.of(D, List.of(C, B, D), 0, named()), "the node at b:7800 is about to form");
+    }
+
+    @Test
+    void fewerNodesThanWereSetWait() {
+        assertWaits(
+                BootstrapDecision.of(A, List.of(A, B), 0, named()), "3 nodes must be reachable (mq.cluster.size), and 2 are");
+        assertWaits(BootstrapDecision.of(A, List.of(A), 0, named()), "and 1 is");
+    }
+
+    @Test
+    void moreNodesThanWereSetWait() {
+        assertThat(forming(List.of(A, B, C, D), named())).isEmpty();
+        assertWaits(BootstrapDecision.of(A, List.of(A, B, C, D), 0, named()), "stop the extra nodes");
+        assertWaits(BootstrapDecision.of(A, List.of(A, B, C), 1, named()), "stop the extra nodes");
+    }
+
+    @Test
+    void nodeThatHasNotSaidWhoItIsMayBeInACluster() {
+        assertWaits(BootstrapDecision.of(A, List.of(A, B), 1, named()), "1 of the nodes");
+    }
+
+    @Test
+    void nodeWithDataFormsAndTheOthersLeaveItToThat() {
+        NodeInfo holder = withData(C);
+        for (ClusterConfig config : List.of(listed(), named())) {
+            assertThat(forming(List.of(A, B, holder), config)).containsExactly(holder);
+            assertWaits(BootstrapDecision.of(A, List.of(A, B, holder), 0, config), "node c is about to form");
+        }
+    }
+
+    @Test
+    void clusterThatIsThereIsJoined() {
+        List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), C, D);
+        for (ClusterConfig config : List.of(listed(), named())) {
+            assertThat(BootstrapDecision.of(A, present, 0, config)).isEqualTo(new BootstrapDecision.Join(CLUSTER));
+            assertWaits(BootstrapDecision.of(withData(A), present, 0, config), "start this node with an empty data directory");
+        }
+    }
+
+    @Test
+    void nodesThatTakeTheirClusterToHaveOtherShardsWait() {
+        NodeInfo other = NodeInfos.withShards("c", 3);
+        assertThat(BootstrapDecision.of(A, List.of(A, B, other), 0, listed()))
+                .isInstanceOfSatisfying(
+                        BootstrapDecision.Wait.class,
+                        wait -> assertThat(wait.reason())
+                                .contains("node c has mq.cluster.shards=3 and this node mq.cluster.shards=1"));
+    }
+
+    @Test
+    void nodeThatDoesNotKnowTheClustersFeatureLevelWaits() {
+        NodeInfo member = B.withCluster(CLUSTER).withLevel(FeatureLevels.NEWEST + 1);
+        assertWaits(
+                BootstrapDecision.of(A, List.of(A, member), 0, listed()),
+                "the cluster has feature level %d, but node 'a' supports only levels up to %d"
+                        .formatted(FeatureLevels.NEWEST + 1, FeatureLevels.NEWEST));
+    }
+}

@@ -1,0 +1,40 @@
+package io.mq.cluster.node;
+
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.command.FeatureLevels;
+import java.util.Optional;
+import java.util.Set;
+
+/** Creates the {@link NodeInfo} of nodes that have no data and no cluster yet. */
+public final class NodeInfos {
+
+    private NodeInfos() {}
+
+    public static NodeInfo of(String nodeId) {
+        return withLevels(nodeId, FeatureLevels.NEWEST, FeatureLevels.FIRST);
+    }
+
+    public static NodeInfo withLevels(String nodeId, int known, int reached) {
+        return of(nodeId, 1, known, reached);
+    }
+
+    static NodeInfo withShards(String nodeId, int shards) {
+        return of(nodeId, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
+    }
+
+    private static NodeInfo of(String nodeId, int shards, int knownLevel, int reachedLevel) {
+        return new NodeInfo(
+                new NodeAddresses(nodeId, "grpc", "http"),
+                nodeId + ".1",
+                Optional.empty(),
+                nodeId + ":7800",
+                "raft",
+                false,
+                false,
+                true,
+                shards,
+                knownLevel,
+                reachedLevel,
+                Set.of());
+    }
+}

@@ -1,0 +1,126 @@
+package io.mq.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cluster.ratis.LogEnd;
+import io.mq.cluster.ratis.ShardStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the requested voter changes in a cluster of four, in which n1, n2 and n3 vote and n2 leads. */
+class VoterCoordinatorTest {
+
+    private final AtomicLong clock = new AtomicLong();
+    private final List<String> asked = new ArrayList<>();
+    private final VoterCoordinator coordinator = new VoterCoordinator(3, new Asked(), clock::get);
+
+    private final class Asked extends LeaderCoordinatorTest.NoPeers {
+
+        @Override
+        public CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
+            try {
+                asked.add(nodeId + " " + NodeRequest.decode(request));
+                return CompletableFuture.completedFuture(new byte[0]);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private static List<NodeInfo> nodes(String... nodeIds) {
+        return Stream.of(nodeIds).map(NodeInfos::of).toList();
+    }
+
+    private static Map<String, ShardStatus> shard(Set<String> voters, Set<String> observers) {
+        return shard(voters, observers, true);
+    }
+
+    private static Map<String, ShardStatus> shard(Set<String> voters, Set<String> observers, boolean isSettled) {
+        return Map.of(
+                "0",
+                new ShardStatus(
+                        false,
+                        1,
+                        Optional.of("n2.1"),
+                        new TreeSet<>(voters),
+                        new TreeSet<>(observers),
+                        isSettled,
+                        new LogEnd(1, 90),
+                        Map.of()));
+    }
+
+    private static Map<String, ShardStatus> threeOfFour() {
+        return shard(Set.of("n1.1", "n2.1", "n3.1"), Set.of("n4.1"));
+    }
+
+    private void pass(Duration time) {
+        clock.addAndGet(time.toNanos());
+    }
+
+    @Test
+    void voterThatIsGoneForLongIsReplaced() {
+        List<NodeInfo> present = nodes("n1", "n2", "n4");
+        coordinator.step("n1", present, threeOfFour());
+        pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
+        coordinator.step("n1", present, threeOfFour());
+        assertThat(asked).isEmpty();
+        pass(Duration.ofSeconds(1));
+        coordinator.step("n1", present, threeOfFour());
+        coordinator.step("n1", present, threeOfFour());
+        assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional[n3.1]]");
+        pass(Duration.ofSeconds(5));
+        coordinator.step("n1", present, threeOfFour());
+        assertThat(asked).hasSize(2);
+    }
+
+    @Test
+    void voterThatComesAndGoesIsNot() {
+        coordinator.step("n1", nodes("n1", "n2", "n4"), threeOfFour());
+        pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
+        coordinator.step("n1", nodes("n1", "n2", "n3", "n4"), threeOfFour());
+        pass(Duration.ofSeconds(2));
+        coordinator.step("n1", nodes("n1", "n2", "n4"), threeOfFour());
+        assertThat(asked).isEmpty();
+    }
+
+    /** Other nodes track absences too, so that the wait does not restart when the coordinator itself fails. */
+    @Test
+    void onlyTheCoordinatorAsks() {
+        coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
+        pass(VoterCoordinator.GONE_AFTER);
+        coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
+        assertThat(asked).isEmpty();
+        coordinator.step("n2", nodes("n2", "n3", "n4"), threeOfFour());
+        assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional[n1.1]]");
+    }
+
+    @Test
+    void changesComeOneAfterTheOther() {
+        coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n3.1", "n4.1"), false));
+        assertThat(asked).isEmpty();
+        coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n3.1", "n4.1")));
+        assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional.empty]");
+    }
+
+    @Test
+    void nodeThatIsAboutToGoIsGivenNoVote() {
+        List<NodeInfo> present = List.of(
+                NodeInfos.of("n1"),
+                NodeInfos.of("n2"),
+                NodeInfos.of("n3"),
+                NodeInfos.of("n4").withDraining(true));
+        coordinator.step("n1", present, shard(Set.of("n1.1", "n2.1"), Set.of("n4.1")));
+        assertThat(asked).isEmpty();
+    }
+}

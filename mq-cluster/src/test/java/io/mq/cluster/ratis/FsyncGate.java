@@ -1,0 +1,80 @@
+package io.mq.cluster.ratis;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.apache.ratis.statemachine.StateMachine;
+
+/** Intercepts each fsync of a Raft log, to block it or make it fail. */
+final class FsyncGate implements StateMachine.DataApi {
+
+    private final Semaphore arrivals = new Semaphore(0);
+
+    /** Guarded by {@code this}. */
+    private boolean isOpen = true;
+
+    /** The number of upcoming fsyncs that fail. Guarded by {@code this}. */
+    private int failures;
+
+    /** Guarded by {@code this}. */
+    private int waiting;
+
+    /** Blocks all later fsyncs. */
+    synchronized void shut() {
+        isOpen = false;
+        arrivals.drainPermits();
+    }
+
+    /** Releases the blocked fsyncs, and lets later ones pass. */
+    synchronized void open() {
+        isOpen = true;
+        notifyAll();
+    }
+
+    /** Makes all later fsyncs fail. */
+    synchronized void breakDown() {
+        failures = Integer.MAX_VALUE;
+    }
+
+    /** Makes only the next fsync fail. */
+    synchronized void failNext() {
+        failures = 1;
+    }
+
+    synchronized boolean hasFailed() {
+        return failures == 0;
+    }
+
+    /** Waits until another fsync reaches the closed gate. */
+    void awaitArrival() {
+        arrivals.acquireUninterruptibly();
+    }
+
+    /** Returns whether an fsync is blocked at the gate, which implies that none is running. */
+    synchronized boolean isHolding() {
+        return waiting > 0;
+    }
+
+    /** {@inheritDoc} Runs on the thread that performs the fsync. */
+    @Override
+    public synchronized CompletableFuture<Void> flush(long index) {
+        if (!isOpen) {
+            arrivals.release();
+        }
+        waiting++;
+        try {
+            while (!isOpen) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            return CompletableFuture.failedFuture(e);
+        } finally {
+            waiting--;
+        }
+        if (failures > 0) {
+            failures--;
+            return CompletableFuture.failedFuture(new IOException("Input/output error"));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+}

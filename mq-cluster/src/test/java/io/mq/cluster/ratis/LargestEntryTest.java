@@ -1,0 +1,91 @@
+package io.mq.cluster.ratis;
+
+import static io.mq.core.journal.RecordingStateMachine.command;
+import static io.mq.core.journal.RecordingStateMachine.remembered;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.config.LimitSettings;
+import io.mq.core.journal.RaftJournalConfig;
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** By default Ratis accepts 4 MiB at once. A larger entry would fail the log or depose the leader. */
+@Tag("slow")
+class LargestEntryTest {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    /** The largest message that any setting permits, plus overhead. */
+    private static final int LARGEST = Math.toIntExact(LimitSettings.MESSAGE_BYTES_LARGEST) + (128 << 10);
+
+    /** Too large for the segment files of a node that permits no large messages. */
+    private static final int LARGE = 6 << 20;
+
+    private static final int OVERHEAD_BYTES = 5;
+
+    /** All replicas keep copies of the largest entries in one heap, so GC pauses last a second or two. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
+
+    @TempDir
+    private Path directory;
+
+    private static RaftJournalConfig permitting(int commandBytesMax) {
+        return new RaftJournalConfig(commandBytesMax, 64 << 10, commandBytesMax, 4);
+    }
+
+    private static String text(char first, int commandBytes) {
+        return first + "x".repeat(commandBytes - OVERHEAD_BYTES - 1);
+    }
+
+    private static void submit(Replica replica, String text) {
+        assertThat(replica.journal().submit(command(text))).succeedsWithin(SOON);
+    }
+
+    @Test
+    void reachesTheOthersAndOneThatWasAway() throws IOException {
+        try (ReplicaGroup group = ReplicaGroup.startForwarding(directory, permitting(LARGEST), ELECTION_TIMEOUT)) {
+            Replica leader = group.leader();
+            Replica away = group.othersThan(leader).get(0);
+            group.stop(away);
+            submit(leader, text('a', LARGEST));
+            String last = text('b', LARGEST);
+            submit(group.othersThan(leader).get(0), last);
+            group.start(away.id());
+            group.awaitAgreement(remembered(last));
+            assertThat(group.running())
+                    .allSatisfy(each -> assertThat(each.machine().applied())
+                            .containsExactly(remembered(text('a', LARGEST)), remembered(last)));
+        }
+    }
+
+    /** A node restarts with a lower limit, replicates the larger entries of the others, and then becomes leader. */
+    @Test
+    void isReadAndSentOnUnderAnyLimit() throws IOException {
+        try (ReplicaGroup group = ReplicaGroup.start(directory, permitting(LARGE))) {
+            Replica first = group.leader();
+            submit(first, text('a', LARGE));
+            Replica strict = group.othersThan(first).get(0);
+            Replica away = group.othersThan(first).get(1);
+            group.awaitAgreement(remembered(text('a', LARGE)));
+            group.stop(strict);
+            Replica again = group.start(strict.id(), permitting(64 << 10));
+            group.awaitAgreement(remembered(text('a', LARGE)));
+            group.stop(away);
+            submit(first, text('b', LARGE));
+            group.awaitAgreement(remembered(text('b', LARGE)));
+            group.stop(first);
+            group.start(away.id());
+            submit(group.leader(), "last");
+            group.awaitAgreement("last");
+            assertThat(again.info().isLeader()).isTrue();
+            assertThat(group.running())
+                    .allSatisfy(each -> assertThat(each.machine().applied())
+                            .containsExactly(remembered(text('a', LARGE)), remembered(text('b', LARGE)), "last"));
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package io.mq.cluster.ratis;
+
+import static io.mq.core.journal.RecordingStateMachine.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.command.LogPosition;
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests a fourth replica that has all data but does not vote. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+class ObserverTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final int VOTERS = 3;
+
+    @TempDir
+    private Path directory;
+
+    private ReplicaGroup group;
+    private List<String> firstVoters;
+    private Replica observer;
+    private final List<String> acknowledged = new ArrayList<>();
+
+    @BeforeEach
+    void startGroup() throws IOException {
+        group = ReplicaGroup.start(directory);
+        firstVoters = group.running().stream().map(Replica::id).toList();
+        publish("before");
+        observer = group.start("d");
+        group.join(observer, VOTERS);
+        maintain(observer);
+    }
+
+    @AfterEach
+    void stopReplicas() {
+        group.close();
+    }
+
+    private void publish(String text) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> group.leader().journal().submit(command(text)).join() != null);
+        acknowledged.add(text);
+    }
+
+    /** Simulates the node's periodic replica maintenance. */
+    private static void maintain(Replica replica) throws IOException {
+        if (replica.shard().whyToReopen().isPresent()) {
+            replica.shard().reopen();
+        }
+    }
+
+    private void awaitObserver(Replica replica) {
+        await().atMost(SOON).until(() -> {
+            maintain(replica);
+            return ShardReplica.isObserver(
+                            replica.node().server().getDivision(replica.node().group(SingleReplica.SHARD)))
+                    && !replica.shard().isObserverByNameOnly();
+        });
+    }
+
+    /** Returns a follower that is one of the initial voters. */
+    private Replica followerOf(Replica leader) {
+        return group.othersThan(leader).stream()
+                .filter(each -> firstVoters.contains(each.id()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void assertAgreement(String last) {
+        publish(last);
+        group.awaitAgreement(last);
+        assertThat(group.running())
+                .allSatisfy(each ->
+                        assertThat(each.machine().applied()).as(each.id()).containsExactlyElementsOf(acknowledged));
+    }
+
+    @Test
+    void followsAndIsNotWaitedFor() throws IOException {
+        assertAgreement("with it");
+        ShardStatus status = group.leader().shard().status();
+        assertThat(status.voters()).containsExactlyElementsOf(firstVoters);
+        assertThat(status.observers()).containsExactly("d");
+        // Two of three voters are a majority, because the observer does not count.
+        group.stop(observer);
+        group.stop(group.othersThan(group.leader()).get(0));
+        publish("without it");
+    }
+
+    @Test
+    void staysWhereTheLeaderIsGone() throws IOException {
+        awaitObserver(observer);
+        Replica gone = group.leader();
+        group.stop(gone);
+        assertAgreement("under the next leader");
+        assertThat(observer.shard().isOpen()).isTrue();
+        assertThat(observer.journal().isHealthy()).isTrue();
+    }
+
+    /** A demoted replica acts as a voter until its log is reopened, and learns of the demotion in an election. */
+    @Test
+    void isOpenedAgainWhereItStoodForElection() throws IOException {
+        Replica leader = group.leader();
+        Replica demoted = followerOf(leader);
+        assertThat(leader.membership().changeVoters(Optional.empty(), Optional.of(demoted.id())))
+                .succeedsWithin(SOON);
+        publish("with two voters");
+        group.awaitAgreement("with two voters");
+        group.isolate(demoted);
+        await().atMost(SOON).until(() -> !demoted.shard().isOpen());
+        group.restoreLinks();
+        assertThat(demoted.journal().isHealthy()).isTrue();
+        publish("while it is closed");
+        awaitObserver(demoted);
+        assertAgreement("open again");
+    }
+
+    @Test
+    void isGivenTheVoteOfAnotherWhichObservesFromThenOn() throws IOException {
+        awaitObserver(observer);
+        Replica leader = group.leader();
+        Replica other = followerOf(leader);
+        group.awaitAgreement("before");
+        await().atMost(SOON).ignoreExceptions().until(() -> {
+            leader.membership()
+                    .changeVoters(Optional.of("d"), Optional.of(other.id()))
+                    .join();
+            return true;
+        });
+        awaitObserver(other);
+        assertAgreement("changed");
+        group.stop(leader);
+        assertAgreement("led by another voter");
+        assertThat(group.leader()).isNotSameAs(other);
+        assertThat(other.shard().isOpen()).isTrue();
+        // Both remaining voters are needed until the old leader returns.
+        Replica again = group.start(leader.id(), LogPosition.START);
+        assertAgreement("all again");
+        assertThat(again.shard().status().voters()).contains("d").doesNotContain(other.id());
+    }
+
+    /** Ratis alone would not let this replica vote, and no leader can be elected here without its vote. */
+    @Test
+    void votesWhereItWasGivenTheVoteBeforeItWasOpenedAsAnObserver() throws IOException {
+        Replica late = group.start("e");
+        group.join(late, VOTERS);
+        publish("everywhere");
+        group.awaitAgreement("everywhere");
+        Replica leader = group.leader();
+        Replica demoted = followerOf(leader);
+        assertThat(leader.membership().changeVoters(Optional.of("e"), Optional.of(demoted.id())))
+                .succeedsWithin(SOON);
+        awaitObserver(demoted);
+        assertAgreement("given the vote");
+        if (late.shard().isVoterByNameOnly()) {
+            late.shard().reopen();
+        }
+        group.stop(leader);
+        assertAgreement("led by one that it voted for");
+    }
+
+    /** The replica still acts as a voter, and learns of its demotion when it requests votes. */
+    @Test
+    void isOpenedAgainWhereItWasAwayWhenItLostItsVote() throws IOException {
+        awaitObserver(observer);
+        Replica leader = group.leader();
+        Replica away = followerOf(leader);
+        group.awaitAgreement("before");
+        group.isolate(away);
+        assertThat(leader.membership().changeVoters(Optional.of("d"), Optional.of(away.id())))
+                .succeedsWithin(SOON);
+        for (Replica other : group.othersThan(away)) {
+            LinkFaults.restore(away.id(), other.id());
+        }
+        await().atMost(SOON).until(() -> !away.shard().isOpen());
+        group.restoreLinks();
+        awaitObserver(away);
+        assertAgreement("back");
+        assertThat(away.journal().isHealthy()).isTrue();
+    }
+
+    @Test
+    void voterThatIsGoneIsReplacedAndObservesWhenItIsBack() throws IOException {
+        awaitObserver(observer);
+        Replica leader = group.leader();
+        Replica gone = followerOf(leader);
+        group.stop(gone);
+        publish("two of three");
+        assertThat(leader.membership().changeVoters(Optional.of("d"), Optional.of(gone.id())))
+                .succeedsWithin(SOON);
+        publish("three of three");
+        Replica back = group.start(gone.id());
+        awaitObserver(back);
+        assertAgreement("all");
+        group.stop(leader);
+        assertAgreement("two of three again");
+    }
+
+    /** Ratis cannot open a log while it receives requests for that log. */
+    @Test
+    void isOpenedAgainWhileOthersGoOnSending() throws Exception {
+        awaitObserver(observer);
+        AtomicBoolean isOver = new AtomicBoolean();
+        Thread publishing = new Thread(() -> {
+            for (int i = 0; !isOver.get(); i++) {
+                publish("m" + i);
+            }
+        });
+        publishing.start();
+        for (int i = 0; i < 5; i++) {
+            observer.shard().reopen();
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        isOver.set(true);
+        publishing.join();
+        assertAgreement("last");
+        assertThat(observer.journal().isHealthy()).isTrue();
+    }
+
+    @Test
+    void leaderKeepsItsVote() throws IOException {
+        Replica leader = group.leader();
+        assertThat(leader.membership().changeVoters(Optional.empty(), Optional.of(leader.id())))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("leads shard");
+        assertThat(leader.membership().changeVoters(Optional.of("x"), Optional.empty()))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("does not follow this node");
+    }
+}

@@ -1,0 +1,63 @@
+package io.mq.cluster.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.junit.jupiter.api.Test;
+
+/** Checks Ratis settings whose absence other tests cannot detect, such as those that matter only in a power failure. */
+class RatisPropertiesTest {
+
+    private final RaftProperties properties = properties(1);
+
+    private static RaftProperties properties(int shards) {
+        return RatisProperties.of(
+                new RatisConfig(
+                        "a",
+                        Path.of("raft"),
+                        "127.0.0.1",
+                        7801,
+                        1 << 20,
+                        shards,
+                        Duration.ofMillis(500),
+                        Optional.empty()),
+                0);
+    }
+
+    @Test
+    void nothingIsAcknowledgedBeforeTheForceOfTheLog() {
+        assertThat(Log.unsafeFlushEnabled(properties)).isFalse();
+        assertThat(Log.asyncFlushEnabled(properties)).isFalse();
+        assertThat(Log.forceSyncNum(properties)).isPositive();
+    }
+
+    /** Otherwise a power failure could leave an entry without its payload. */
+    @Test
+    void noEntryIsWrittenBeforeItsPayloadIsForced() {
+        assertThat(Log.StateMachineData.sync(properties)).isTrue();
+    }
+
+    /** Otherwise the required heap would grow with the number of shards. */
+    @Test
+    void shardsShareWhatLogsKeepInMemory() {
+        assertThat(16 * Log.segmentCacheSizeMax(properties(16)).getSize())
+                .isLessThanOrEqualTo(Log.segmentCacheSizeMax(properties).getSize());
+    }
+
+    /** Each append can be as large as the largest entry, and a follower that catches up holds all of them in memory. */
+    @Test
+    void aLeaderSendsFewAppendsAtOnce() {
+        assertThat(GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties))
+                .isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void damagedLogStopsTheNode() {
+        assertThat(Log.corruptionPolicy(properties)).isEqualTo(Log.CorruptionPolicy.EXCEPTION);
+    }
+}

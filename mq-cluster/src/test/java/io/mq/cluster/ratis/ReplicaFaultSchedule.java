@@ -1,0 +1,392 @@
+package io.mq.cluster.ratis;
+
+import static io.mq.core.journal.RecordingStateMachine.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.journal.RecordingStateMachine;
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Injects a sequence of faults into three replicas while producers run, and checks the invariants after recovery. */
+final class ReplicaFaultSchedule {
+
+    /** A short timeout causes many elections, including unplanned ones under load. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(250);
+
+    private static final int ROUNDS = 3;
+    private static final int STEPS_MAX = 6;
+    private static final int STEP_MILLIS_MAX = 400;
+    private static final int APPEND_DELAY_MILLIS_MAX = 1_000;
+    private static final int PRODUCERS = 2;
+
+    /** The time allowed to elect a leader and for all replicas to catch up. */
+    private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
+
+    /** The time allowed for a command while there is a leader. */
+    private static final Duration PROGRESS_MAX = Duration.ofSeconds(2);
+
+    /** Some recovery steps appear twice, so that they are drawn as often as the faults that they undo. */
+    private enum Step {
+        CUT,
+        CUT_BOTH_WAYS,
+        ISOLATE_LEADER,
+        ISOLATE,
+        ROUGHEN,
+        ROUGHEN_ANSWERS,
+        FAIL_SENDING,
+        RESTORE_LINKS,
+        MEND_AGAIN,
+        HANG,
+        HANG_LEADER,
+        GO_ON,
+        FAIL_FORCES,
+        STOP,
+        STOP_LEADER,
+        LOSE_POWER,
+        LOSE_POWER_OF_LEADER,
+        LOSE_POWER_OF_ALL,
+        START,
+        START_AGAIN,
+        HAND_OVER,
+        DEPOSE,
+        DELAY_APPENDS,
+        DELAY_APPENDS_OF_ALL,
+        SUBMIT_LARGE
+    }
+
+    private final ReplicaGroup group;
+    private final List<String> ids;
+    private final Random random;
+    private final CommandLedger ledger = new CommandLedger();
+    private final List<String> steps = new ArrayList<>();
+    private final long begin = System.nanoTime();
+
+    /** One state machine for each start of each replica. */
+    private final List<RecordingStateMachine> stateMachines = new ArrayList<>();
+
+    /** The last known term of each replica before it stopped. */
+    private final Map<String, Long> terms = new HashMap<>();
+
+    /** The number of attempts to get a command acknowledged after recovery. */
+    private int attempts;
+
+    private ReplicaFaultSchedule(ReplicaGroup group, List<String> ids, Random random) {
+        this.group = group;
+        this.ids = ids;
+        this.random = random;
+        group.running().forEach(each -> stateMachines.add(each.machine()));
+    }
+
+    /** Runs the schedule of a seed, and returns the number of acknowledged commands. */
+    static int run(long seed, Path directory) throws Exception {
+        List<String> ids = List.of(seed + "a", seed + "b", seed + "c");
+        try (ReplicaGroup group = ReplicaGroup.start(directory, ids, ELECTION_TIMEOUT)) {
+            ReplicaFaultSchedule schedule = new ReplicaFaultSchedule(group, ids, new Random(seed));
+            try {
+                schedule.run();
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError("after%n  %s%n%s".formatted(String.join("\n  ", schedule.steps), e), e);
+            }
+            return schedule.ledger.acknowledgements();
+        }
+    }
+
+    private void run() throws Exception {
+        List<CommandProducer> producers = new ArrayList<>();
+        for (int i = 0; i < PRODUCERS; i++) {
+            producers.add(new CommandProducer("p" + i, group, ledger, new Random(random.nextLong())));
+        }
+        producers.forEach(Thread::start);
+        try {
+            for (int round = 0; round < ROUNDS; round++) {
+                awaitProgress();
+                int count = 1 + random.nextInt(STEPS_MAX);
+                for (int i = 0; i < count; i++) {
+                    pass(random.nextInt(STEP_MILLIS_MAX));
+                    take(Step.values()[random.nextInt(Step.values().length)]);
+                }
+                pass(random.nextInt(STEP_MILLIS_MAX));
+                makeWell();
+            }
+        } finally {
+            for (CommandProducer producer : producers) {
+                producer.end();
+            }
+        }
+        awaitProgress();
+        awaitAgreement();
+        verify();
+    }
+
+    private static void pass(long millis) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(millis);
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not on the class path.
+    private void note(String what, Object... which) {
+        steps.add("%5d ms  %s"
+                .formatted(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), what.formatted(which)));
+    }
+
+    // --- steps ---
+
+    private void take(Step step) throws IOException {
+        // Always draw these values, so that later steps do not depend on the observed state.
+        String one = ids.get(random.nextInt(ids.size()));
+        String other = ids.get((ids.indexOf(one) + 1 + random.nextInt(ids.size() - 1)) % ids.size());
+        int delayMillisMax = 1 << random.nextInt(10);
+        Random own = new Random(random.nextLong());
+        switch (step) {
+            case CUT -> {
+                note("cut %s -> %s", one, other);
+                LinkFaults.cut(one, other);
+            }
+            case CUT_BOTH_WAYS -> {
+                note("cut %s <-> %s", one, other);
+                LinkFaults.cut(one, other);
+                LinkFaults.cut(other, one);
+            }
+            case ISOLATE -> isolate(one);
+            case ISOLATE_LEADER -> isolate(leaderOr(one));
+            case ROUGHEN -> {
+                note("roughen %s -> %s, %d ms", one, other, delayMillisMax);
+                LinkFaults.degrade(one, other, delayMillisMax, own);
+            }
+            case ROUGHEN_ANSWERS -> {
+                note("roughen answers of %s, %d ms", one, delayMillisMax);
+                LinkFaults.degradeResponses(one, delayMillisMax, own);
+            }
+            case FAIL_SENDING -> {
+                note("fail sending %s -> %s", one, other);
+                SendFailures.failNext(one, other);
+            }
+            case RESTORE_LINKS, MEND_AGAIN -> {
+                note("mend all links");
+                group.restoreLinks();
+            }
+            case HANG -> hang(one);
+            case HANG_LEADER -> hang(leaderOr(one));
+            case GO_ON -> {
+                note("all forces go on");
+                group.running().forEach(each -> each.gate().open());
+            }
+            case FAIL_FORCES -> {
+                for (Replica each : running(one)) {
+                    note("fail forces of %s", one);
+                    each.gate().breakDown();
+                }
+            }
+            case STOP -> stop(one);
+            case STOP_LEADER -> stop(leaderOr(one));
+            case LOSE_POWER -> losePower(running(one), own);
+            case LOSE_POWER_OF_LEADER -> losePower(running(leaderOr(one)), own);
+            case LOSE_POWER_OF_ALL -> losePower(List.copyOf(group.running()), own);
+            case START, START_AGAIN -> startOne();
+            case HAND_OVER -> handOver(leaderOr(one), other);
+            case DEPOSE -> depose(other, one);
+            case DELAY_APPENDS -> delayAppends(running(one), own);
+            case DELAY_APPENDS_OF_ALL -> delayAppends(List.copyOf(group.running()), own);
+            case SUBMIT_LARGE -> submitLarge(leaderOr(one));
+        }
+    }
+
+    private List<Replica> running(String id) {
+        return group.running().stream().filter(each -> each.id().equals(id)).toList();
+    }
+
+    private String leaderOr(String otherwise) {
+        return group.running().stream()
+                .filter(each -> each.info().isLeader())
+                .map(Replica::id)
+                .findFirst()
+                .orElse(otherwise);
+    }
+
+    private void isolate(String id) {
+        note("isolate %s", id);
+        for (String other : ids) {
+            if (!other.equals(id)) {
+                LinkFaults.cut(id, other);
+                LinkFaults.cut(other, id);
+            }
+        }
+    }
+
+    private void handOver(String from, String to) {
+        for (Replica each : running(from)) {
+            try {
+                var unused = each.membership().transfer(to);
+                note("hand over from %s to %s", from, to);
+            } catch (IOException e) {
+                note("%s is ending and hands over nothing", from);
+            }
+        }
+    }
+
+    private void depose(String leader, String next) {
+        for (Replica each : running(next)) {
+            try {
+                each.membership().startElection(leader);
+                note("depose %s by %s", leader, next);
+            } catch (IOException e) {
+                note("%s is ending or appending, and does not stand for election", next);
+            }
+        }
+    }
+
+    /** The delay can span several elections. */
+    private void delayAppends(List<Replica> replicas, Random own) throws IOException {
+        for (Replica each : replicas) {
+            int millis = own.nextInt(APPEND_DELAY_MILLIS_MAX);
+            note("delay appends of %s, %d ms", each.id(), millis);
+            LateAppends.holdUntil(
+                    each, new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void submitLarge(String id) {
+        for (Replica each : running(id)) {
+            note("submit a large entry to %s", id);
+            String text = "large:" + steps.size() + " ".repeat(ReplicaGroup.LARGE_ENTRY_BYTES);
+            String remembered = RecordingStateMachine.remembered(text);
+            // The commands are unordered, so each counts as a separate producer.
+            var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
+        }
+    }
+
+    private void hang(String id) {
+        for (Replica each : running(id)) {
+            note("hang forces of %s", id);
+            each.gate().shut();
+        }
+    }
+
+    private void stop(String id) {
+        for (Replica each : running(id)) {
+            note("stop %s", id);
+            terms.put(id, each.termOnDisk());
+            each.gate().open();
+            group.stop(each);
+        }
+    }
+
+    private void losePower(Collection<Replica> replicas, Random own) throws IOException {
+        List<Replica> well =
+                replicas.stream().filter(each -> each.journal().isHealthy()).toList();
+        note("power cut of %s", well.stream().map(Replica::id).toList());
+        well.forEach(each -> terms.put(each.id(), each.termOnDisk()));
+        for (Map.Entry<String, PowerCut> cut : group.losePower(well).entrySet()) {
+            int torn = cut.getValue().restoreTorn(own);
+            note("  %s has torn %d bytes", cut.getKey(), torn);
+        }
+        // The links were cut to hide the replicas' last actions from the others. This also undoes earlier cuts.
+        well.forEach(each -> ids.forEach(other -> {
+            LinkFaults.restore(each.id(), other);
+            LinkFaults.restore(other, each.id());
+        }));
+    }
+
+    /** Starts one replica that is stopped or whose log has failed. */
+    private void startOne() throws IOException {
+        for (String id : ids) {
+            if (running(id).stream().noneMatch(each -> each.journal().isHealthy())) {
+                start(id);
+                return;
+            }
+        }
+    }
+
+    private void start(String id) throws IOException {
+        stop(id);
+        Replica started = group.start(id, LogPosition.START);
+        long term = started.info().getCurrentTerm();
+        note("start %s in term %d", id, term);
+        stateMachines.add(started.machine());
+        assertThat(term).as("term of %s after its restart", id).isGreaterThanOrEqualTo(terms.get(id));
+    }
+
+    // --- recovery and verification ---
+
+    private void makeWell() throws IOException {
+        note("all is well");
+        group.restoreLinks();
+        group.running().forEach(each -> each.gate().open());
+        startWhatHasFailed();
+    }
+
+    /** An operation that was in flight can still fail a log. That replica is restarted, as an operator would do. */
+    private void awaitProgress() {
+        await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).until(() -> {
+            startWhatHasFailed();
+            reopenWhereDue();
+            // A replica that has failed in the meantime may be needed to elect a leader.
+            Optional<Replica> leader = ReplicaGroup.leaderNow(group.running());
+            return leader.isPresent()
+                    && leader.get()
+                            .journal()
+                            .submit(command("progress:" + attempts++))
+                            .handle((answer, failure) -> failure == null)
+                            .completeOnTimeout(false, PROGRESS_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .get();
+        });
+        note("a command is acknowledged");
+    }
+
+    private void startWhatHasFailed() throws IOException {
+        for (String id : ids) {
+            if (running(id).stream().noneMatch(each -> each.journal().isHealthy())) {
+                start(id);
+            }
+        }
+    }
+
+    /** Simulates the node's periodic replica maintenance. */
+    private void reopenWhereDue() throws IOException {
+        for (Replica each : group.running()) {
+            Optional<String> why = each.shard().whyToReopen();
+            if (why.isPresent()) {
+                note("open the log of %s again: %s", each.id(), why.get());
+                each.shard().reopen();
+            }
+        }
+    }
+
+    private void awaitAgreement() {
+        await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+            // A replica with failing fsyncs may have had nothing to fsync until now.
+            startWhatHasFailed();
+            reopenWhereDue();
+            assertThat(group.running().stream()
+                            .map(each -> each.machine().applied().size())
+                            .toList())
+                    .as("how many commands each replica has applied")
+                    .hasSize(ids.size())
+                    .containsOnly(group.leader().machine().applied().size());
+        });
+        note("all have it");
+    }
+
+    private void verify() {
+        RecordingStateMachine one = group.leader().machine();
+        ledger.verify(one);
+        for (RecordingStateMachine stateMachine : stateMachines) {
+            int length = stateMachine.applied().size();
+            assertThat(one.applied()).as("applied by the last leader").hasSizeGreaterThanOrEqualTo(length);
+            assertThat(stateMachine.applied()).isEqualTo(one.applied().subList(0, length));
+            assertThat(stateMachine.indexes()).isEqualTo(one.indexes().subList(0, length));
+        }
+    }
+}

@@ -1,0 +1,293 @@
+package io.mq.cluster.ratisfixes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Test;
+
+/** Uses a mock Ratis server whose responses the test controls. */
+class AppendSequencerTest {
+
+    private static final RaftPeerId SELF = RaftPeerId.valueOf("n1.1");
+    private static final RaftGroupId GROUP = RaftGroupId.randomId();
+    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final int TAKING_MILLIS = 20;
+
+    /** The pending responses to the requests that reached Ratis, in order. */
+    private final List<CompletableFuture<AppendEntriesReplyProto>> passed = new CopyOnWriteArrayList<>();
+
+    private volatile AppendEntriesRequestProto lastTaken;
+
+    /** If not null, Ratis rejects requests immediately with this exception. */
+    private volatile IOException refusal;
+
+    /** The number of concurrent calls into Ratis, recorded at each call. */
+    private final List<Integer> taking = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger takingNow = new AtomicInteger();
+
+    /** The append failures that were reported to the replica. */
+    private final List<Throwable> ends = new CopyOnWriteArrayList<>();
+
+    private final AppendSequencer appends = new AppendSequencer(ends::add);
+
+    private final Object stateMachine = Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {StateMachine.class, ReplicationHooks.class},
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "appends" -> appends;
+                case "isTakingRequests" -> true;
+                default -> null;
+            });
+
+    /** The last applied index that the replica reports. */
+    private volatile long applied;
+
+    private volatile long committed;
+
+    private volatile LifeCycle.State state = LifeCycle.State.RUNNING;
+
+    private final Object info = Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {DivisionInfo.class},
+            (proxy, method, arguments) -> method.getName().equals("getLifeCycleState") ? state : (Object) applied);
+
+    private final Object log = Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {RaftLog.class}, (proxy, method, arguments) -> committed);
+
+    private final Object replica = Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Division.class},
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "getStateMachine" -> stateMachine;
+                case "getInfo" -> info;
+                case "getRaftLog" -> log;
+                default -> null;
+            });
+
+    private final RaftServer server = GuardedServer.of((RaftServer) Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(),
+            new Class<?>[] {RaftServer.class},
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "getId" -> SELF;
+                case "getProperties" -> {
+                    RaftProperties properties = new RaftProperties();
+                    Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(1));
+                    yield properties;
+                }
+                case "getDivision" -> replica;
+                case "appendEntriesAsync" -> take((AppendEntriesRequestProto) arguments[0]);
+                case "installSnapshot" ->
+                    InstallSnapshotReplyProto.newBuilder()
+                            .setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED)
+                            .build();
+                default -> null;
+            }));
+
+    private CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)
+            throws InterruptedException {
+        lastTaken = request;
+        taking.add(takingNow.incrementAndGet());
+        TimeUnit.MILLISECONDS.sleep(TAKING_MILLIS);
+        takingNow.decrementAndGet();
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
+        passed.add(answer);
+        return answer;
+    }
+
+    private static RaftRpcRequestProto head() {
+        return RaftRpcRequestProto.newBuilder()
+                .setReplyId(SELF.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP))
+                .build();
+    }
+
+    private static AppendEntriesRequestProto.Builder request(int first, int last) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(head())
+                .addAllEntries(IntStream.rangeClosed(first, last)
+                        .mapToObj(index ->
+                                LogEntryProto.newBuilder().setIndex(index).build())
+                        .toList());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(int first, int last) throws IOException {
+        return server.appendEntriesAsync(request(first, last).build());
+    }
+
+    @Test
+    void whatBeginsTheSameWaitsUntilTheOtherIsWrittenAndIsNotOvertaken() throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> shorter = append(1, 2);
+        CompletableFuture<AppendEntriesReplyProto> longer = append(1, 5);
+        CompletableFuture<AppendEntriesReplyProto> behind = append(6, 7);
+        assertThat(passed).hasSize(1);
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(passed).hasSize(3);
+        passed.get(1).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(shorter).isCompleted();
+        assertThat(longer).isCompleted();
+        assertThat(behind).isNotDone();
+    }
+
+    /** The old leader's append may be about to replace the entry that precedes the new leader's append. */
+    @Test
+    void appendOfAnotherTermWaitsThoughItDoesNotOverlap() throws IOException {
+        var earlier = server.appendEntriesAsync(request(1, 2).setLeaderTerm(2).build());
+        var later = server.appendEntriesAsync(request(3, 3).setLeaderTerm(3).build());
+        assertThat(passed).hasSize(1);
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(passed).hasSize(2);
+        assertThat(earlier).isCompleted();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void firstAppendOfALogCommitsNothingBeyondItsEntries() throws IOException {
+        assertThat(server.appendEntriesAsync(request(0, 2).setLeaderCommit(9).build()))
+                .isNotDone();
+        assertThat(lastTaken.getLeaderCommit()).isEqualTo(2);
+    }
+
+    @Test
+    void appendsDoNotPileUpAtAReplicaThatWritesNothing() throws IOException {
+        for (int index = 0; index < AppendSequencer.UNFINISHED_MAX; index++) {
+            assertThat(append(index, index)).isNotDone();
+        }
+        assertThatIOException().isThrownBy(() -> append(20, 20)).withMessageContaining("has yet to write");
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(append(20, 20)).isNotDone();
+    }
+
+    /** Ratis drops unwritten entries without completing their futures. */
+    @Test
+    void nothingWaitsForWhatACheckpointHasReplaced() throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> dropped = append(1, 9);
+        CompletableFuture<AppendEntriesReplyProto> waiting = append(1, 9);
+        server.installSnapshot(InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(head())
+                .build());
+        for (CompletableFuture<AppendEntriesReplyProto> each : List.of(dropped, waiting)) {
+            assertThat(each)
+                    .failsWithin(SOON)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("a snapshot was installed");
+        }
+        CompletableFuture<AppendEntriesReplyProto> next = append(6, 12);
+        assertThat(passed).hasSize(2);
+        passed.get(1).complete(AppendEntriesReplyProto.getDefaultInstance());
+        assertThat(next).isCompleted();
+        assertThat(ends).singleElement().asString().contains("a snapshot was installed");
+    }
+
+    /** The old and the new leader can send appends concurrently. */
+    @Test
+    void ratisReceivesOneAppendAtATime() {
+        List<CompletableFuture<Void>> senders = IntStream.range(0, 4)
+                .mapToObj(sender -> CompletableFuture.runAsync(
+                        () -> appendUnchecked(sender * 10), command -> new Thread(command).start()))
+                .toList();
+        senders.forEach(sender -> assertThat(sender).succeedsWithin(SOON));
+        assertThat(taking).containsExactly(1, 1, 1, 1);
+    }
+
+    private void appendUnchecked(int index) {
+        try {
+            var unused = append(index, index);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void failedAppendIsReportedToTheReplica() throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> failed = append(1, 2);
+        assertThat(ends).isEmpty();
+        IOException why = new IOException("there is a gap");
+        passed.get(0).completeExceptionally(new CompletionException(why));
+        assertThat(failed).isCompletedExceptionally();
+        assertThat(ends).containsExactly(why);
+    }
+
+    /** An immediate rejection means a stale leader or a log that is not open yet, so the next append may succeed. */
+    @Test
+    void immediateRejectionIsNotReportedToTheReplica() throws IOException {
+        refusal = new IOException("not open yet");
+        assertThat(append(1, 2)).isCompletedExceptionally();
+        refusal = null;
+        assertThat(append(1, 2)).isNotDone();
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
+    void whatAReplicaHasToApplyItAppliesBeforeItTakesMore() throws IOException {
+        committed = 9;
+        var first = append(1, 2);
+        var second = append(3, 4);
+        var third = append(5, 6);
+        assertThat(passed).hasSize(1);
+        applied = 2;
+        await().atMost(SOON).until(() -> passed.size() == 2);
+        assertThat(List.of(first, second, third))
+                .allSatisfy(each -> assertThat(each).isNotDone());
+        applied = 4;
+        await().atMost(SOON).until(() -> passed.size() == 3);
+    }
+
+    /** The next request may be the one that advances the commit index. */
+    @Test
+    void whatIsNotCommittedIsInNothingsWay() throws IOException {
+        committed = 1;
+        applied = 1;
+        var first = append(2, 5);
+        var second = append(6, 9);
+        assertThat(passed).hasSize(2);
+        assertThat(List.of(first, second)).allSatisfy(each -> assertThat(each).isNotDone());
+    }
+
+    /** Ratis itself rejects the requests to a closed replica. */
+    @Test
+    void aReplicaThatIsClosedAppliesNothingMoreAndNothingWaitsForIt() throws IOException {
+        committed = 9;
+        var first = append(1, 2);
+        var second = append(3, 4);
+        assertThat(passed).hasSize(1);
+        state = LifeCycle.State.CLOSED;
+        await().atMost(SOON).until(() -> passed.size() == 2);
+        assertThat(List.of(first, second)).allSatisfy(each -> assertThat(each).isNotDone());
+    }
+}

@@ -1,7 +1,0 @@
-package io.mq.core.broker;
-
-import io.mq.core.command.SeekCommand;
-import java.util.List;
-
-/** The result of a seek, or of its dry run, in one topic. */
-public record TopicSeekResult(TopicDescription topic, List<SeekCommand.Sought> partitions) {}

@@ -1,0 +1,90 @@
+package io.mq.core.broker.encryption;
+
+import io.mq.core.broker.shard.Shard;
+
+import io.mq.batch.RecordBatch;
+import io.mq.batch.EncryptedBatch;
+import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicKey;
+import io.mq.core.encryption.Keyring;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Encrypts batches before they are journaled, if their shard has encryption enabled. Creates topic keys on demand.
+ *
+ * <p>Thread-safe. No method blocks on disk I/O.
+ */
+public final class BatchEncryptor {
+
+    private final Keyring keyring;
+
+    /** Topic keys that were submitted to their shard's journal but are not applied yet. Guarded by itself. */
+    private final Map<Place, TopicKey> submitted = new HashMap<>();
+
+    private record Place(int shard, int topicId) {}
+
+    public BatchEncryptor(Keyring keyring) {
+        this.keyring = keyring;
+    }
+
+    /**
+     * Returns the encrypted batch, or the unchanged batch if the shard does not use encryption.
+     *
+     * @throws io.mq.core.error.BrokerException if this node lacks the master key
+     */
+    public RecordBatch encrypt(Shard shard, PartitionId partition, RecordBatch batch) {
+        Optional<Long> masterKeyId = shard.state().keys().masterKeyId();
+        if (masterKeyId.isEmpty()) {
+            return batch;
+        }
+        TopicKey key =
+                shard.state().keys().ofTopic(partition.topicId()).orElseGet(() -> add(shard, partition.topicId()));
+        return EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), key.id(), keyring.cipher(key));
+    }
+
+    /**
+     * Returns the topic's key in this shard, or empty if none has been journaled yet. If the key is missing and this
+     * node is the leader, creates one for a later call to find.
+     */
+    Optional<TopicKey> keyOf(Shard shard, int topicId) {
+        Optional<TopicKey> known = shard.state().keys().ofTopic(topicId);
+        if (known.isEmpty() && shard.leadership().isLeading()) {
+            var unused = add(shard, topicId);
+        }
+        return known;
+    }
+
+    /**
+     * Creates a topic key and submits it to the journal, ahead of any batch encrypted with it. If the key fails to
+     * commit, the shard rejects those batches and the next publish creates a new key.
+     */
+    private TopicKey add(Shard shard, int topicId) {
+        Place place = new Place(shard.number(), topicId);
+        synchronized (submitted) {
+            // Another thread may have added a key since the caller checked.
+            Optional<TopicKey> known = Optional.ofNullable(submitted.get(place))
+                    .or(() -> shard.state().keys().ofTopic(topicId));
+            if (known.isPresent()) {
+                return known.get();
+            }
+            // Wrap the key with the shard's master key, which all nodes have. This node's primary master key may be a
+            // different one.
+            TopicKey key =
+                    keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
+            submitted.put(place, key);
+            var unused = shard.journal()
+                    .submit(new AddTopicKeyCommand(key))
+                    .whenComplete((added, failure) -> settled(place, key));
+            return key;
+        }
+    }
+
+    private void settled(Place place, TopicKey key) {
+        synchronized (submitted) {
+            submitted.remove(place, key);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.mq.core.broker.encryption;
+
+import io.mq.core.broker.shard.FeatureLevelUpgrader;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.PaddingCommand;
+import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.message.TopicKey;
+import io.mq.core.encryption.Keyring;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+
+/**
+ * Enables encryption in the shards that this node leads, once all nodes with a replica have the master key. After a
+ * master key rotation, rewraps the topic keys with the new master key.
+ */
+public final class EncryptionMaintenance {
+
+    private static final Logger LOG = System.getLogger(EncryptionMaintenance.class.getName());
+
+    /**
+     * The maximum number of topic keys rewrapped per step. The commands share the journal with messages and should not
+     * delay them.
+     */
+    private static final int KEYS_MAX = 100;
+
+    private final Shards shards;
+    private final Keyring keyring;
+    private final LongPredicate isKnownToAll;
+    private final SegmentEncryptor segments;
+
+    /** @param isKnownToAll tests whether every node with a replica is reachable and has the given master key */
+    public EncryptionMaintenance(Shards shards, Keyring keyring, BatchEncryptor keys, LongPredicate isKnownToAll) {
+        this.shards = shards;
+        this.keyring = keyring;
+        this.isKnownToAll = isKnownToAll;
+        this.segments = new SegmentEncryptor(shards, keyring, keys);
+    }
+
+    /**
+     * Returns the id of the master key that all shards should use. Once any shard has switched to a spare key, all
+     * shards follow, and none switches back.
+     */
+    public Optional<Long> wantedKey() {
+        return keyring.succession().stream()
+                .filter(id -> shards.all().stream().anyMatch(shard -> uses(shard, id)))
+                .reduce((earlier, later) -> later)
+                .or(keyring::masterKeyId);
+    }
+
+    private static boolean uses(Shard shard, long masterKeyId) {
+        return shard.state().keys().masterKeyId().equals(Optional.of(masterKeyId));
+    }
+
+    public boolean isKnownToAll(long masterKeyId) {
+        return isKnownToAll.test(masterKeyId);
+    }
+
+    /**
+     * Returns whether key rotation is complete: all shards use the wanted master key, and all topic keys are wrapped by
+     * it.
+     */
+    public boolean isSettled() {
+        long wanted = wantedKey().orElseThrow();
+        return shards.all().stream().allMatch(shard -> uses(shard, wanted)) && status().formerKeys() == 0;
+    }
+
+    /**
+     * Enables encryption or continues a key rotation where needed. Must be called periodically, by one thread at a
+     * time.
+     */
+    public void step() {
+        Optional<Long> wanted = wantedKey();
+        if (wanted.isEmpty()) {
+            return;
+        }
+        for (Shard shard : shards.all()) {
+            if (shard.leadership().isLeading() && shard.state().featureLevel() >= FeatureLevels.SECURITY) {
+                keep(shard, wanted.get());
+            }
+        }
+    }
+
+    /**
+     * Encrypts about {@code bytesMax} bytes of existing plaintext segments. Must not be called concurrently.
+     *
+     * @param isStopping returns true if the work should stop early
+     */
+    public void encryptStored(long bytesMax, BooleanSupplier isStopping) throws IOException {
+        if (keyring.masterKeyId().isPresent()) {
+            segments.advance(bytesMax, isStopping);
+        }
+    }
+
+    private void keep(Shard shard, long masterKeyId) {
+        if (!uses(shard, masterKeyId)) {
+            if (isKnownToAll.test(masterKeyId)) {
+                boolean hasPlain = shard.state().keys().masterKeyId().isEmpty()
+                        && !shards.catalog().state().isNew();
+                CompletableFuture<Long> used = use(shard, masterKeyId);
+                logged(shard, hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
+            }
+            return;
+        }
+        // Never rewrap a shredded topic's key with the new master key. This shard may still have that key, so wait
+        // until the catalog uses the new master key: by then the catalog has also applied the topic's deletion.
+        if (!uses(shards.catalog(), masterKeyId)) {
+            return;
+        }
+        shard.state().keys().all().stream()
+                .filter(key -> key.masterKeyId() != masterKeyId)
+                .filter(key ->
+                        shards.catalog().state().catalog().find(key.topicId()).isPresent())
+                .limit(KEYS_MAX)
+                .forEach(key -> logged(shard, rewrap(shard, key, masterKeyId)));
+    }
+
+    public static CompletableFuture<Long> use(Shard shard, long masterKeyId) {
+        return shard.journal().submit(new UseMasterKeyCommand(masterKeyId)).thenApply(before -> {
+            LOG.log(
+                    Level.INFO,
+                    "Shard {0} encrypts new messages from now on, under master key {1}",
+                    shard.number(),
+                    Keyring.name(masterKeyId));
+            return before;
+        });
+    }
+
+    /**
+     * Pads the Raft log until it rolls over to a new file, so that the next checkpoint can delete the last file with
+     * plaintext messages. If this leader fails first, the next leader starts a new file anyway.
+     */
+    private static CompletableFuture<Boolean> fillLogFile(Shard shard) {
+        CompletableFuture<Boolean> filled = CompletableFuture.completedFuture(true);
+        // Submit the commands sequentially, so that each gets its own Raft entry. The log rolls over only between
+        // entries.
+        for (int bytes = 0; bytes <= RaftLog.FILE_BYTES_MAX; bytes += PaddingCommand.BYTES) {
+            filled = filled.thenCompose(before -> shard.journal().submit(new PaddingCommand()));
+        }
+        return filled;
+    }
+
+    private CompletableFuture<Boolean> rewrap(Shard shard, TopicKey key, long masterKeyId) {
+        return shard.journal().submit(new AddTopicKeyCommand(keyring.rewrap(key, masterKeyId)));
+    }
+
+    private static void logged(Shard shard, CompletableFuture<?> change) {
+        var unused = change.exceptionally(e -> {
+            LOG.log(Level.DEBUG, "Encryption maintenance of shard {0} will be retried: {1}", shard.number(), e.toString());
+            return null;
+        });
+    }
+
+    /**
+     * Rejects the request if the cluster is new and encryption is configured but not active yet. This ensures that a
+     * cluster that had a master key from the beginning never stores plaintext.
+     */
+    public void requireNotAwaited() {
+        if (isAwaited()) {
+            throw BrokerException.notLeading(notYet(keyring.masterKeyId().orElseThrow()) + "; retry");
+        }
+    }
+
+    private boolean isAwaited() {
+        return keyring.masterKeyId().isPresent()
+                && shards.catalog().state().isNew()
+                && shards.all().stream()
+                        .anyMatch(shard -> shard.state().keys().masterKeyId().isEmpty());
+    }
+
+    private static String notYet(long masterKeyId) {
+        return "messages are not encrypted yet: every node of the cluster must be running with master key "
+                + Keyring.name(masterKeyId);
+    }
+
+    /** Returns the encryption status. Thread-safe. */
+    public EncryptionStatus status() {
+        Set<String> problems = new LinkedHashSet<>();
+        boolean isComplete = true;
+        boolean isReadable = true;
+        long formerKeys = 0;
+        for (Shard shard : shards.all()) {
+            Optional<Long> used = shard.state().keys().masterKeyId();
+            if (used.isEmpty()) {
+                isComplete = false;
+                keyring.masterKeyId().ifPresent(wanted -> problems.add(notYet(wanted)));
+            } else if (!keyring.masterKeyIds().contains(used.get())) {
+                isReadable = false;
+                problems.add(Keyring.missing(used.get()).getMessage());
+            }
+            formerKeys += shard.state().keys().all().stream()
+                    .filter(key -> key.masterKeyId() != used.orElse(key.masterKeyId()))
+                    .count();
+        }
+        return new EncryptionStatus(
+                isComplete, isAwaited(), isReadable, segments.plainBytes(), formerKeys, List.copyOf(problems));
+    }
+
+    /**
+     * Enables encryption synchronously. Only for a single node, before it starts serving.
+     *
+     * @throws StartupException if the change cannot be journaled, because messages would then be stored unencrypted
+     */
+    public void begin(FeatureLevelUpgrader levels) {
+        Shard shard = shards.catalog();
+        Optional<Long> wanted = wantedKey();
+        if (wanted.isEmpty() || shard.state().keys().masterKeyId().equals(wanted)) {
+            return;
+        }
+        try {
+            if (!shard.hasLevel(FeatureLevels.SECURITY)) {
+                levels.raise().join();
+            }
+            use(shard, wanted.get()).join();
+        } catch (CompletionException e) {
+            throw new StartupException(
+                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    "encryption cannot begin: " + Failures.cause(e).getMessage(),
+                    e);
+        }
+    }
+}

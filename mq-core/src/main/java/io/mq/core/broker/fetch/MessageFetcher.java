@@ -1,0 +1,373 @@
+package io.mq.core.broker.fetch;
+
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.delivery.BatchCutter;
+import io.mq.core.delivery.BatchRecords;
+import io.mq.core.delivery.DeliveryAttempts;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DeliveryFilter;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.OffsetOutOfRangeException;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * Fetches messages for callers without a subscription. Disk reads run on the delivery threads, which are never
+ * interrupted, and callers get a future. Expired messages are skipped, so a result is empty only at the end of the
+ * partition.
+ *
+ * <p>Thread-safe.
+ */
+public final class MessageFetcher {
+
+    /** The number of bytes per read from the log. A large fetch needs several reads. */
+    private static final int READ_BYTES = 256 << 10;
+
+    private final Shards shards;
+    private final StateView state;
+    private final DeliveryContext context;
+
+    /** The long polls that are waiting for a message to arrive. */
+    private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isDraining;
+
+    public MessageFetcher(Shards shards, DeliveryContext context) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.context = context;
+    }
+
+    /**
+     * Fetches messages, starting at the given offset.
+     *
+     * @param messagesMax the maximum number of messages; at least 1
+     * @param bytesMax the maximum size of the result; the first message is returned even if it is larger
+     * @param wait how long to wait for a message if the offset is at the end of the partition
+     * @throws BrokerException if the topic or partition does not exist; {@link Reason#OFFSET_OUT_OF_RANGE},
+     *     {@link Reason#CORRUPT_DATA} and {@link Reason#SHUTTING_DOWN} fail the future instead
+     */
+    public CompletableFuture<Fetched> fetch(
+            String topicName, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
+        return fetch(topicName, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
+    }
+
+    /**
+     * Fetches messages within the caller's memory budget.
+     *
+     * @param memory tests whether the call may hold the given total number of bytes, before more data is loaded. If
+     *     not, the fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if there are none.
+     *     Called with 0 when a step keeps no messages
+     */
+    public CompletableFuture<Fetched> fetch(
+            String topicName,
+            int partition,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            Duration wait,
+            LongPredicate memory) {
+        return read(
+                topicName,
+                partition,
+                offset,
+                wait,
+                (topic, id, log, from) -> messages(topic, id, log, from.orElse(offset), messagesMax, bytesMax, memory));
+    }
+
+    /** Like {@link #fetch}, but starts at the oldest retained message. */
+    public CompletableFuture<Fetched> fetchOldest(
+            String topicName, int partition, int messagesMax, int bytesMax, Duration wait, LongPredicate memory) {
+        // The first step only looks up the log's start offset. The second step reads from there, and waits if the log
+        // is empty.
+        return read(
+                topicName,
+                partition,
+                -1,
+                wait,
+                (topic, id, log, from) -> from.isEmpty()
+                        ? new Step<Fetched>(null, log.start())
+                        : messages(topic, id, log, from.get(), messagesMax, bytesMax, memory));
+    }
+
+    /**
+     * Fetches whole stored batches, starting with the batch that contains the given offset.
+     *
+     * @param bytesMax the maximum size of the result; the first batch is returned even if it is larger
+     * @param wait how long to wait for a batch if the offset is at the end of the partition
+     * @throws BrokerException for the same reasons as {@link #fetch}
+     */
+    public CompletableFuture<FetchedBatches> fetchBatches(
+            String topicName, int partition, long offset, int bytesMax, Duration wait) {
+        return read(
+                topicName,
+                partition,
+                offset,
+                wait,
+                (topic, id, log, from) -> batches(topic, id, log, from.orElse(offset), bytesMax));
+    }
+
+    /**
+     * Fetches messages from a start position, without waiting for new messages.
+     *
+     * @param messagesMax the maximum number of messages; at least 1
+     * @throws BrokerException for the same reasons as {@link #fetch}
+     */
+    public CompletableFuture<Fetched> peek(
+            String topicName, int partition, StartPosition from, int messagesMax, int bytesMax) {
+        return read(
+                topicName,
+                partition,
+                0,
+                Duration.ZERO,
+                (topic, id, log, resumed) -> messages(
+                        topic,
+                        id,
+                        log,
+                        resumed.isPresent() ? resumed.get() : Math.max(log.start(), from.resolve(log)),
+                        messagesMax,
+                        bytesMax,
+                        bytes -> true));
+    }
+
+    /** Ends all long polls. From now on, every fetch returns the available messages without waiting. */
+    public void drain() {
+        isDraining = true;
+        waiting.forEach(growth -> growth.complete(null));
+    }
+
+    private interface LogRead<T> {
+
+        /** @param resumed the offset at which the previous step stopped; empty for the first step */
+        Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed)
+                throws IOException, OffsetOutOfRangeException;
+    }
+
+    /**
+     * The result of one read task on a delivery thread.
+     *
+     * @param answer the fetch result, or null if all messages read were skipped
+     * @param nextOffset the offset at which the next step continues if there is no result yet
+     */
+    private record Step<T>(T answer, long nextOffset) {}
+
+    /** A fetch in progress. It may take several steps to skip expired messages. */
+    private record Call<T>(
+            Topic topic, PartitionId partition, long deadlineNanos, LogRead<T> logRead, CompletableFuture<T> answer) {}
+
+    private <T> CompletableFuture<T> read(
+            String topicName, int partition, long offset, Duration wait, LogRead<T> logRead) {
+        return shards.withPartition(topicName, partition, topic -> begin(topic, partition, offset, wait, logRead));
+    }
+
+    private <T> CompletableFuture<T> begin(Topic topic, int partition, long offset, Duration wait, LogRead<T> logRead) {
+        PartitionId id = Catalog.require(topic, partition);
+        Call<T> call = new Call<>(
+                topic, id, context.nanoClock().getAsLong() + wait.toNanos(), logRead, new CompletableFuture<>());
+        step(call, shards.caughtUp(topic, partition), offset, Optional.empty());
+        return call.answer();
+    }
+
+    private <T> void step(Call<T> call, CompletableFuture<Void> after, long offset, Optional<Long> resumed) {
+        long waitNanos = call.deadlineNanos() - context.nanoClock().getAsLong();
+        // Add a millisecond, because the timer rounds down to whole milliseconds and a long poll must not return early.
+        CompletableFuture<Void> ready = waitNanos <= 0
+                ? after
+                : after.thenCompose(done -> awaitGrowth(
+                        call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
+        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), context::execute)
+                .exceptionally(failure -> {
+                    call.answer().completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    private <T> void completeOrContinue(Call<T> call, Step<T> step) {
+        if (step.answer() != null) {
+            call.answer().complete(step.answer());
+        } else {
+            step(call, CompletableFuture.completedFuture(null), step.nextOffset(), Optional.of(step.nextOffset()));
+        }
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are meant to be compared by identity.
+    private CompletableFuture<Void> awaitGrowth(PartitionId partition, long offset, Duration wait) {
+        CompletableFuture<Void> growth = new CompletableFuture<>();
+        Runnable waiter = () -> growth.complete(null);
+        context.waiters().add(partition, waiter);
+        waiting.add(growth);
+        if (isDraining || state.log(partition).map(SegmentLog::end).orElse(Long.MAX_VALUE) != offset) {
+            growth.complete(null);
+        }
+        return growth.completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((done, failure) -> {
+                    waiting.remove(growth);
+                    context.waiters().remove(partition, waiter);
+                });
+    }
+
+    private <T> Step<T> read(Call<T> call, Optional<Long> resumed) {
+        SegmentLog log = state.requireLog(call.topic(), call.partition());
+        try {
+            return call.logRead()
+                    .from(call.topic(), call.partition(), log, resumed.map(at -> Math.max(at, log.start())));
+        } catch (OffsetOutOfRangeException e) {
+            throw BrokerException.of(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    "%s; request an offset in this range".formatted(e.getMessage()),
+                    Map.of("start", Long.toString(e.start()), "end", Long.toString(e.end())));
+        } catch (IOException e) {
+            throw context.unreadable(e);
+        }
+    }
+
+    private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax)
+            throws IOException, OffsetOutOfRangeException {
+        LogSlice slice = opened(id, log, log.read(new LogCursor(offset), bytesMax));
+        if (slice.isEmpty()) {
+            return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset);
+        }
+        DeliveryFilter filter = filter(topic);
+        BatchCutter.Cut cut =
+                new BatchCutter(filter, id, log, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
+        return cut.slice().isEmpty()
+                ? new Step<>(null, filter.resumeAt(log, slice, cut.nextOffset()))
+                : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());
+    }
+
+    private DeliveryFilter filter(Topic topic) {
+        return DeliveryFilter.of(state, topic, "", context.clock().millis());
+    }
+
+    private Step<Fetched> messages(
+            Topic topic,
+            PartitionId id,
+            SegmentLog log,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            LongPredicate memory)
+            throws IOException, OffsetOutOfRangeException {
+        List<Fetched.Message> messages = new ArrayList<>();
+        try {
+            return gather(topic, id, log, offset, messagesMax, bytesMax, new FetchMemory(memory), messages);
+        } catch (BrokerException e) {
+            if (e.reason() != Reason.BROKER_BUSY || messages.isEmpty()) {
+                throw e;
+            }
+        } catch (CorruptFileException e) {
+            if (messages.isEmpty()) {
+                throw context.unreadable(e).atOffsets(offset, log.endOfDamage(offset));
+            }
+        } finally {
+            if (messages.isEmpty()) {
+                var unused = memory.test(0);
+            }
+        }
+        // Return the messages read before the error. The next fetch starts at the failed offset.
+        return new Step<>(
+                new Fetched(topic, id, log.start(), log.end(), messages),
+                messages.get(messages.size() - 1).offset() + 1);
+    }
+
+    private Step<Fetched> gather(
+            Topic topic,
+            PartitionId id,
+            SegmentLog log,
+            long offset,
+            int messagesMax,
+            int bytesMax,
+            FetchMemory memory,
+            List<Fetched.Message> messages)
+            throws IOException, OffsetOutOfRangeException {
+        LogCursor cursor = new LogCursor(offset);
+        DeliveryFilter filter = filter(topic);
+        long bytes = 0;
+        long leftOutBytes = 0;
+        LogSlice slice =
+                context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax), memory::allocate, false);
+        while (!slice.isEmpty() && leftOutBytes < READ_BYTES) {
+            for (RecordBatch batch :
+                    context.opener().decrypt(id, log, slice, memory::allocate).batches()) {
+                memory.decompress(batch);
+                int first = (int) (cursor.nextOffset() - batch.baseOffset());
+                List<ByteBuffer> records = BatchRecords.of(topic, id, batch);
+                if (records.isEmpty()) {
+                    context.listener().passedOver(topic, batch.count() - first);
+                }
+                for (int i = first; i < records.size(); i++) {
+                    Optional<Fetched.Message> message = messages.size() == messagesMax
+                            ? Optional.empty()
+                            : message(topic, id, filter, batch, i, records.get(i));
+                    int size = records.get(i).remaining();
+                    bytes += message.isPresent() ? size + message.get().record().headerOverheadBytes() : 0;
+                    leftOutBytes += message.isPresent() ? 0 : size;
+                    if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
+                        return new Step<>(
+                                new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
+                    }
+                    message.map(memory::keep).ifPresent(messages::add);
+                }
+                cursor.moveTo(batch.nextOffset());
+            }
+            if (messages.isEmpty()) {
+                return new Step<>(null, filter.resumeAt(log, slice, cursor.nextOffset()));
+            }
+            if (messages.size() == messagesMax) {
+                break;
+            }
+            slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
+        }
+        // After an empty result the client continues at the reported end offset. Reporting the current log end would
+        // skip messages appended since the read.
+        long end = messages.isEmpty() ? offset : log.end();
+        return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
+    }
+
+    private LogSlice opened(PartitionId id, SegmentLog log, LogSlice slice) throws IOException {
+        return context.opener().decrypt(id, log, slice, ByteBuffer::allocate);
+    }
+
+    /** Decodes a message. Returns empty if the message has expired or is malformed. */
+    private Optional<Fetched.Message> message(
+            Topic topic, PartitionId id, DeliveryFilter filter, RecordBatch batch, int number, ByteBuffer record) {
+        long offset = batch.baseOffset() + number;
+        try {
+            RecordCodec.requireReadable(record.duplicate());
+        } catch (InvalidBatchException e) {
+            BatchRecords.unreadable(topic, id, offset, offset, e);
+            context.listener().passedOver(topic, 1);
+            return Optional.empty();
+        }
+        if (!filter.admits(batch, record, 1)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Fetched.Message(
+                offset, Instant.ofEpochMilli(batch.appendTimeMillis()), RecordCodec.decodeCompactly(record)));
+    }
+}

@@ -1,0 +1,142 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.delivery.DeliveryRole;
+import io.mq.core.delivery.SubscriptionAdmission;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.BrokerException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides which consumers this node may serve. The node accepts group members if it leads the shard that coordinates
+ * their group, and fetch sessions if its replicas are up to date. When the node loses leadership, it ends the affected
+ * subscriptions so that the consumers reconnect to the new leader.
+ *
+ * <p>Thread-safe.
+ */
+public final class ConsumerAdmission implements SubscriptionAdmission {
+
+    private static final Logger LOG = System.getLogger(ConsumerAdmission.class.getName());
+
+    private static final String NOT_LEADING = "this node is not the leader; retry";
+
+    /**
+     * How long a new leader waits to catch up with all shards before it serves consumers anyway. One stalled shard must
+     * not block delivery from the others.
+     */
+    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
+
+    /**
+     * How long a replica may be without a leader and still serve consumers. An election takes less time, so after this
+     * period the node may be partitioned from the current leader.
+     */
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
+
+    private final Shards shards;
+    private final LongSupplier nanoClock;
+
+    /**
+     * Maps each shard without a known leader to the time when the leader was lost. Writes are guarded by {@code this}.
+     */
+    private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
+
+    /**
+     * Whether this node accepts consumers as their coordinator, by shard number. Writes are guarded by {@code this}.
+     */
+    private final AtomicReferenceArray<Boolean> isOpen;
+
+    public ConsumerAdmission(Shards shards, LongSupplier nanoClock) {
+        this.shards = shards;
+        this.nanoClock = nanoClock;
+        this.isOpen = new AtomicReferenceArray<>(shards.count());
+    }
+
+    @Override
+    public Optional<BrokerException> refusal(SubscribeRequest request) {
+        if (!(request.role() instanceof DeliveryRole.FetchServing feeding)) {
+            return refusalAsCoordinator(request.routingKey());
+        }
+        if (feeding.shard().isEmpty()) {
+            return unless(followsAll(), "this node is not in contact with the leaders of all shards; use another node");
+        }
+        Shard shard = shards.all().get(feeding.shard().getAsInt());
+        return unless(shard.leadership().isLeading(), NOT_LEADING)
+                .or(() -> unless(
+                        shard.hasLevel(FeatureLevels.GENERATIONS),
+                        "shards can be read individually only after the upgrade has finished; retry then"));
+    }
+
+    /**
+     * Returns the error for a consumer if this node is not its coordinator, and empty otherwise.
+     *
+     * @param name the group name, or the topic name for a consumer without a group
+     */
+    public Optional<BrokerException> refusalAsCoordinator(String name) {
+        return unless(Boolean.TRUE.equals(isOpen.get(shards.coordinatorShard(name).number())), NOT_LEADING);
+    }
+
+    private static Optional<BrokerException> unless(boolean isServed, String text) {
+        return isServed ? Optional.empty() : Optional.of(BrokerException.notLeading(text));
+    }
+
+    /** Returns whether all of this node's replicas appear to be keeping up with their leaders. */
+    boolean followsAll() {
+        long now = nanoClock.getAsLong();
+        return shards.haveLevel(FeatureLevels.SCALE_OUT)
+                && shards.all().stream()
+                        .allMatch(shard ->
+                                shard.journal().isHealthy() && !shard.state().isStalled())
+                && leaderlessSince.values().stream().allMatch(since -> now - since < LEADERLESS_MAX.toNanos());
+    }
+
+    /**
+     * Starts tracking leader changes.
+     *
+     * @param subscriptions the subscriptions to check whenever this node loses leadership of a shard
+     */
+    public void follow(Subscriptions subscriptions) {
+        for (Shard shard : shards.all()) {
+            shard.leadership().onChange(() -> changed(shard, subscriptions));
+            changed(shard, subscriptions);
+        }
+    }
+
+    /** Handles a leader change. Synchronized so that two changes in quick succession take effect in order. */
+    private synchronized void changed(Shard shard, Subscriptions subscriptions) {
+        if (shard.leadership().isLeading() || shard.leadership().otherLeader().isPresent()) {
+            leaderlessSince.remove(shard.number());
+        } else {
+            leaderlessSince.putIfAbsent(shard.number(), nanoClock.getAsLong());
+        }
+        if (!shard.leadership().isLeading()) {
+            isOpen.set(shard.number(), false);
+            subscriptions.endElsewhere();
+        } else if (shards.count() == 1) {
+            isOpen.set(shard.number(), true);
+        } else {
+            // Catch up first, because this node may not have applied the offsets that groups committed in other shards.
+            var unused = shards.caughtUp()
+                    .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((done, failure) -> open(shard, failure));
+        }
+    }
+
+    private synchronized void open(Shard shard, Throwable failure) {
+        if (failure != null) {
+            LOG.log(Level.INFO, "Serving consumers although not all shards have responded: {0}", failure.toString());
+        }
+        isOpen.set(shard.number(), shard.leadership().isLeading());
+    }
+}

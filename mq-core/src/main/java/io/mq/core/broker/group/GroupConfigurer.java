@@ -1,0 +1,157 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.Queues;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/**
+ * Changes the settings of consumer groups. If two changes race, the second is applied to the result of the first.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class GroupConfigurer {
+    private static final int TOPICS_PER_CALL_MAX = 1000;
+
+    private final Shards shards;
+    private final GroupLimiter limiter;
+    private final Subscriptions subscriptions;
+    private final GroupStarter starter;
+    private final InstantSource clock;
+
+    public GroupConfigurer(
+            Shards shards, GroupLimiter limiter, Subscriptions subscriptions, GroupStarter starter, InstantSource clock) {
+        this.shards = shards;
+        this.limiter = limiter;
+        this.subscriptions = subscriptions;
+        this.starter = starter;
+        this.clock = clock;
+    }
+
+    /**
+     * Changes a group's settings, and creates the group if necessary. A new group becomes a queue group if the change
+     * requests that or contains a queue-only setting.
+     */
+    public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
+        return alter(group, change, List.of());
+    }
+
+    /**
+     * Changes a group's settings, and starts the group at the oldest message of each given topic that it does not read
+     * yet. If a topic is unknown, nothing changes. After any other failure the group may have only some of the topics,
+     * and repeating the call adds the rest.
+     */
+    public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
+        change.filter().map(Packer::asStored).ifPresent(Filter::parse);
+        Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
+        if (topicNames.isEmpty()) {
+            return apply(group, change, List.of());
+        }
+        return shards.caughtUp().thenCompose(done -> {
+            List<Topic> topics = topicNames.stream()
+                    .distinct()
+                    .map(name -> shards.state().requireTopic("topics", name))
+                    .toList();
+            return apply(group, change, topics)
+                    .thenCompose(settings -> begin(group, topics).thenApply(begun -> settings));
+        });
+    }
+
+    private CompletableFuture<Void> begin(String group, List<Topic> topics) {
+        CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
+        for (Topic topic : topics) {
+            begun = begun.thenCompose(done -> starter.begin(group, topic, StartPosition.EARLIEST, stored -> {}));
+        }
+        return begun;
+    }
+
+    private CompletableFuture<GroupSettings> apply(String group, GroupSettings.Change change, List<Topic> topics) {
+        return configure(group, (before, exists) -> {
+            GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
+            if (before.isQueue() && !after.isQueue()) {
+                throw queueGroup(group);
+            }
+            if (!after.isQueue() && !after.equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) {
+                throw Queues.logGroup(group);
+            }
+            if (after.isQueue() && subscriptions.hasMembers(group)) {
+                throw Groups.hasMembers(group);
+            }
+            if (after.isQueue()) {
+                topics.forEach(GroupConfigurer::requireDeadLetterName);
+            }
+            return after;
+        });
+    }
+
+    /** Ensures that the group is a queue group, creating it if necessary. Fails if it is an existing log group. */
+    public CompletableFuture<GroupSettings> requireQueue(String group) {
+        return configure(group, (before, exists) -> {
+            if (!before.isQueue() && exists) {
+                throw Queues.logGroup(group);
+            }
+            return before.asQueue();
+        });
+    }
+
+    private boolean hasBegun(String group) {
+        return shards.state().offsets(group).findAny().isPresent() || subscriptions.hasMembers(group);
+    }
+
+    private CompletableFuture<GroupSettings> configure(
+            String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
+        limiter.requireValidName(group);
+        Shard catalog = shards.catalog();
+        // Read the offsets before the settings. A queue group stores its settings first, so in the opposite order a new
+        // queue group could be mistaken for a log group.
+        return shards.caughtUp()
+                .thenApply(done -> hasBegun(group))
+                .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))
+                .thenCompose(hasBegun -> {
+                    limiter.requireRoomFor(group);
+                    Optional<GroupSettings> before = catalog.state().groups().settings(group);
+                    GroupSettings after =
+                            change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun || before.isPresent());
+                    return before.equals(Optional.of(after))
+                            ? CompletableFuture.completedFuture(after)
+                            : catalog.journal()
+                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis()))
+                                    .thenCompose(isDone -> isDone
+                                            ? CompletableFuture.completedFuture(after)
+                                            : configure(group, change));
+                });
+    }
+
+    public static void requireDeadLetterName(Topic topic) {
+        if (topic.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
+            throw Bounds.invalid(
+                    "topic",
+                    "must leave room in its name for '.dlq', the suffix of its dead-letter topic; use a name of at most 245 characters");
+        }
+    }
+
+    static BrokerException queueGroup(String group) {
+        return BrokerException.of(
+                Reason.WRONG_ACK_MODE,
+                "consumer group '%s' is a queue group; consume it with ack_mode QUEUE, use another group, or delete this one first"
+                        .formatted(group),
+                Map.of("consumer_group", group));
+    }
+}

@@ -1,0 +1,78 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.overview.GroupProblems;
+import io.mq.core.queue.QueueStatistics;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * The members, settings and progress of a consumer group.
+ *
+ * @param partitions the partitions of all topics in which the group has members or committed offsets
+ * @param problems messages that explain why the group is stuck and how to fix it; normally empty
+ * @param createdAt when the first member joined; empty for a group that has only offsets
+ * @param queues for a queue group, the statistics for each of its topics
+ */
+public record GroupDescription(
+        String group,
+        List<MemberDescription> members,
+        List<GroupPartition> partitions,
+        List<String> problems,
+        GroupSettings settings,
+        Optional<Instant> createdAt,
+        List<QueueStatistics> queues) {
+
+    public GroupRecord.Kind kind() {
+        return settings.kind();
+    }
+
+    /**
+     * A group's progress in one partition.
+     *
+     * @param committed the next offset that the group will read; empty if nothing is committed
+     * @param end the offset that the partition's next message will get
+     * @param lag the number of retained messages that the group has not committed
+     * @param owner the consumer to which the partition is currently assigned
+     * @param position the next offset to be delivered to the owner
+     */
+    public record GroupPartition(
+            String topic,
+            int partition,
+            OptionalLong committed,
+            String metadata,
+            Optional<Instant> committedAt,
+            long end,
+            long lag,
+            Optional<String> owner,
+            OptionalLong position) {}
+
+    /** Returns the number of uncommitted messages in all partitions. */
+    public long lag() {
+        return partitions.stream().mapToLong(GroupPartition::lag).sum();
+    }
+
+    /** Returns a copy that contains only the topics that the caller is allowed to see. */
+    public GroupDescription restrictedTo(Predicate<String> seesTopic) {
+        return new GroupDescription(
+                group,
+                members.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                partitions.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                topics().stream().allMatch(seesTopic)
+                        ? problems
+                        : GroupProblems.about(
+                                topics().stream().filter(seesTopic).toList(), problems),
+                settings,
+                createdAt,
+                queues.stream().filter(each -> seesTopic.test(each.topic())).toList());
+    }
+
+    public List<String> topics() {
+        return partitions.stream().map(GroupPartition::topic).distinct().toList();
+    }
+}

@@ -1,0 +1,114 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.StateView;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Validates consumer group names and enforces the limit on the number of groups. Evicts idle groups to make space for
+ * new ones.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class GroupLimiter {
+    /**
+     * The maximum number of idle groups evicted at a time. It is small because an evicted group loses its stored start
+     * position.
+     */
+    private static final int FORGOTTEN_AT_ONCE = 16;
+
+    private final Shards shards;
+    private final StateView state;
+    private final Subscriptions subscriptions;
+    private final Limits limits;
+    private final GroupSequencer sequencer;
+
+    public GroupLimiter(Shards shards, Subscriptions subscriptions, Limits limits, GroupSequencer sequencer) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.subscriptions = subscriptions;
+        this.limits = limits;
+        this.sequencer = sequencer;
+    }
+
+    void requireValidName(String group) {
+        Names.requireValid("consumer_group", group, limits.nameCharsMax());
+    }
+
+    /**
+     * Checks that the group exists or can be created. At the group limit, evicts groups that have no members, commits
+     * or settings, because some applications use a new group name at every start.
+     *
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
+     */
+    void requireRoomFor(String group) {
+        // The sum of the per-shard group counts is a cheap upper bound. Count distinct names only if that sum reaches
+        // the limit.
+        if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
+            return;
+        }
+        Set<String> groups = state.groups();
+        int surplus = groups.size() + 1 - limits.groupsMax();
+        if (surplus > 0 && !forgetIdle(groups, surplus)) {
+            // A retry may succeed, because a group becomes evictable when its last member leaves without committing.
+            throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
+                    .retryAfter(Subscriptions.CAPACITY_RETRY);
+        }
+    }
+
+    /**
+     * Evicts a few idle groups to free metadata memory. Considers only groups that this node coordinates, because only
+     * the coordinator knows whether a group has members.
+     */
+    public void forgetSomeIdle() {
+        Set<String> coordinated = state.groups();
+        coordinated.removeIf(group -> !shards.coordinatorShard(group).leadership().isLeading());
+        var unused = forgetIdle(coordinated, FORGOTTEN_AT_ONCE);
+    }
+
+    /** Evicts up to {@code count} idle groups, and returns whether that many were found. */
+    private boolean forgetIdle(Set<String> groups, int count) {
+        Set<String> live = subscriptions.groupsWithMembers();
+        List<String> idle = groups.stream()
+                .filter(group -> !live.contains(group) && !hasSomethingToKeep(group))
+                .limit(count)
+                .toList();
+        idle.forEach(this::forgetIfIdle);
+        return idle.size() == count;
+    }
+
+    private boolean hasSomethingToKeep(String group) {
+        return state.offsets(group).anyMatch(GroupOffset::isCommitted)
+                || !state.settings(group).equals(GroupSettings.DEFAULTS);
+    }
+
+    private void forgetIfIdle(String group) {
+        // Check again after the barriers, which ensure that earlier commits are applied. The sequencer holds back later
+        // commits until the deletion is done.
+        var unused = sequencer.change(
+                group,
+                () -> shards.passBarriers()
+                        .thenCompose(passed -> hasSomethingToKeep(group) || subscriptions.hasMembers(group)
+                                ? CompletableFuture.completedFuture(false)
+                                : deleteEverywhere(group)
+                                        .whenComplete((wasThere, failure) -> subscriptions.groupDeleted(group))));
+    }
+
+    CompletableFuture<Boolean> deleteEverywhere(String group) {
+        return shards.all().stream()
+                .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
+                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))
+                .orElseThrow();
+    }
+}

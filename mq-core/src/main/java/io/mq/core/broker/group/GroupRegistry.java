@@ -1,0 +1,97 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.DeleteGroupRecordCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.PutGroupRecordCommand;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.state.GroupRecords;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Creates a record in the catalog for each new consumer group, and copies the catalog's group records to the other
+ * shards.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class GroupRegistry {
+
+    private static final Logger LOG = System.getLogger(GroupRegistry.class.getName());
+
+    private final Shards shards;
+    private final InstantSource clock;
+
+    /** The records of the groups that had no offsets during the previous sweep. Accessed only by {@link #sweep}. */
+    private Set<GroupRecord> emptyBefore = Set.of();
+
+    public GroupRegistry(Shards shards, InstantSource clock) {
+        this.shards = shards;
+        this.clock = clock;
+    }
+
+    /**
+     * Creates the record for a new group in the background. Callers need not wait, because a group without a record
+     * uses the default settings.
+     */
+    void register(String group) {
+        if (shards.catalog().hasLevel(FeatureLevels.SCALE_OUT)) {
+            Instant now = Instant.ofEpochMilli(clock.millis());
+            submit(shards.catalog(), new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, now)));
+        }
+    }
+
+    /**
+     * Brings the group records in the shards that this node leads in line with the catalog. Must be called
+     * periodically.
+     */
+    public void propagate() {
+        GroupRecords wanted = shards.catalog().state().groups();
+        for (Shard shard : shards.others()) {
+            if (shard.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT)) {
+                GroupRecords known = shard.state().groups();
+                known.all().filter(group -> !wanted.contains(group)).forEach(group -> delete(shard, group));
+                wanted.all()
+                        .filter(group -> !known.contains(group))
+                        .forEach(group -> submit(shard, new PutGroupRecordCommand(group)));
+            }
+        }
+    }
+
+    /**
+     * Deletes the records of groups that have no offsets left, for example because their topics were deleted. A new
+     * group may get its record before its offsets, so a record is deleted only if two consecutive sweeps find no
+     * offsets. Must not be called concurrently.
+     */
+    public void sweep() {
+        Shard catalog = shards.catalog();
+        // While a shard installs a snapshot, its offsets appear to be missing. Its feature level is reset too, so the
+        // level check detects this case.
+        boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
+        Set<GroupRecord> empty = catalog.state()
+                .groups()
+                .all()
+                .filter(group -> canTell && !shards.state().hasGroup(group.name()))
+                .collect(Collectors.toSet());
+        empty.stream().filter(emptyBefore::contains).forEach(group -> delete(catalog, group));
+        emptyBefore = empty;
+    }
+
+    private static void delete(Shard shard, GroupRecord group) {
+        submit(shard, new DeleteGroupRecordCommand(group.name(), group.createdAt()));
+    }
+
+    private static void submit(Shard shard, Command<Boolean> command) {
+        var unused = shard.journal().submit(command).exceptionally(failure -> {
+            LOG.log(Level.DEBUG, "Shard {0} did not accept {1}: {2}", shard.number(), command, failure);
+            return false;
+        });
+    }
+}

@@ -1,0 +1,125 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.FirstOffsets;
+import io.mq.core.delivery.GroupStarts;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Attempts;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.GroupOffset;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Stores a group's initial offsets in the shards that hold the partitions.
+ *
+ * <p>Thread-safe and non-blocking. Disk reads run on the delivery threads.
+ */
+public final class GroupStarter implements GroupStarts {
+
+    private final Shards shards;
+    private final DeliveryContext context;
+    private final GroupSequencer sequencer;
+
+    public GroupStarter(Shards shards, DeliveryContext context, GroupSequencer sequencer) {
+        this.shards = shards;
+        this.context = context;
+        this.sequencer = sequencer;
+    }
+
+    @Override
+    public CompletableFuture<Void> begin(
+            String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored) {
+        FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, start);
+        // Switch threads to avoid a deadlock: the sequencer may block on a commit that needs a lock held by the caller.
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        away -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
+                        context::execute);
+    }
+
+    private CompletableFuture<Void> begin(
+            String group, Topic topic, FirstOffsets offsets, Consumer<Collection<Integer>> onStored) {
+        Set<PartitionId> missing = offsets.missing();
+        onStored.accept(others(topic, missing));
+        if (missing.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // Catch up first, because another node may have stored offsets for the group that this node has not applied
+        // yet.
+        return shards.caughtUp(byShard(topic, missing).keySet())
+                .thenApplyAsync(done -> find(offsets), context::execute)
+                .thenCompose(found -> {
+                    onStored.accept(others(topic, found.keySet()));
+                    return store(group, topic, found, onStored);
+                });
+    }
+
+    /**
+     * Stores initial offsets for partitions that were added to the topic. Does nothing if the group has been deleted in
+     * the meantime.
+     */
+    public CompletableFuture<Void> widen(String group, Topic topic) {
+        FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, StartPosition.EARLIEST);
+        return sequencer.change(
+                group,
+                () -> offsets.missing().size() == topic.partitions()
+                        ? CompletableFuture.completedFuture(null)
+                        : begin(group, topic, offsets, stored -> {}));
+    }
+
+    /** Returns the numbers of the topic's partitions that are not in the given set. */
+    private static List<Integer> others(Topic topic, Set<PartitionId> partitions) {
+        return IntStream.range(0, topic.partitions())
+                .filter(partition -> !partitions.contains(topic.partition(partition)))
+                .boxed()
+                .toList();
+    }
+
+    private Map<Shard, List<PartitionId>> byShard(Topic topic, Set<PartitionId> partitions) {
+        return partitions.stream().collect(Collectors.groupingBy(partition -> shards.of(topic, partition.partition())));
+    }
+
+    private Map<PartitionId, Long> find(FirstOffsets offsets) {
+        try {
+            return offsets.find();
+        } catch (IOException e) {
+            throw context.unreadable(e);
+        }
+    }
+
+    private CompletableFuture<Void> store(
+            String group, Topic topic, Map<PartitionId, Long> offsets, Consumer<Collection<Integer>> onStored) {
+        return CompletableFuture.allOf(byShard(topic, offsets.keySet()).entrySet().stream()
+                .map(each -> store(each.getKey(), group, each.getValue(), offsets)
+                        .thenRun(() -> onStored.accept(each.getValue().stream()
+                                .map(PartitionId::partition)
+                                .toList())))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> store(
+            Shard shard, String group, List<PartitionId> partitions, Map<PartitionId, Long> offsets) {
+        return Attempts.of(
+                () -> CompletableFuture.allOf(partitions.stream()
+                        .map(partition -> shard.journal()
+                                .submit(new CommitOffsetCommand(
+                                        group, partition, offsets.get(partition), "", GroupOffset.NEVER)))
+                        .toArray(CompletableFuture[]::new)),
+                failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.OUTCOME_UNKNOWN);
+    }
+}

@@ -1,0 +1,348 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.Attempts;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.Names;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.Queues;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Commits offsets for consumer groups, and seeks, describes and deletes groups.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Groups {
+
+    private final Shards shards;
+    private final StateView state;
+    private final Subscriptions subscriptions;
+    private final Limits limits;
+    private final InstantSource clock;
+    private final GroupSequencer sequencer;
+    private final Seeker seeker;
+    private final Queues queues;
+    private final GroupConfigurer configurer;
+    private final GroupLimiter limiter;
+    private final StuckReaders stuckReaders = new StuckReaders();
+
+    public Groups(
+            Shards shards,
+            Subscriptions subscriptions,
+            DeliveryContext delivery,
+            Limits limits,
+            InstantSource clock,
+            GroupSequencer sequencer,
+            GroupLimiter limiter,
+            GroupConfigurer configurer,
+            Queues queues) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.subscriptions = subscriptions;
+        this.limits = limits;
+        this.clock = clock;
+        this.sequencer = sequencer;
+        this.seeker = new Seeker(shards, delivery, clock, sequencer);
+        this.queues = queues;
+        this.configurer = configurer;
+        this.limiter = limiter;
+    }
+
+    public GroupConfigurer configurer() {
+        return configurer;
+    }
+
+    /**
+     * Commits the next offset that a group will read. An offset below the committed offset is ignored, and a commit of
+     * messages delivered before a seek is rejected. For a queue group, acknowledges only the message at
+     * {@code offset - 1}.
+     *
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Committed> commit(
+            String group, String topicName, int partition, long offset, String metadata) {
+        if (state.settings(group).isQueue()) {
+            return shards.withTopic(
+                            topicName,
+                            topic ->
+                                    queues.commit(topic, new QueueId(group, Catalog.require(topic, partition)), offset))
+                    .thenApply(done -> new Committed(offset));
+        }
+        Supplier<CompletableFuture<Committed>> attempt = () -> commit(
+                group,
+                topicName,
+                partition,
+                offset,
+                metadata,
+                OptionalLong.empty(),
+                id -> subscriptions.requireNotFenced(group, id, offset));
+        if (!shards.spreadsReaders()) {
+            return attempt.get();
+        }
+        // Retry a fenced commit. After a seek, the commit can arrive before another node reports that it has
+        // redelivered these messages.
+        return Attempts.of(
+                () -> CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
+                failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.COMMIT_FENCED,
+                UnaryOperator.identity());
+    }
+
+    /**
+     * Commits an offset for a member that is connected to this node.
+     *
+     * @param generation the assignment generation in which the committed messages were delivered
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Committed> commit(
+            String group, String topicName, int partition, long offset, String metadata, long generation) {
+        return commit(
+                group,
+                topicName,
+                partition,
+                offset,
+                metadata,
+                OptionalLong.of(generation),
+                id -> subscriptions.requireCurrent(group, id, generation));
+    }
+
+    /**
+     * Commits an offset for a member whose coordinator may be another node. The generation is checked only by the
+     * partition's shard, when it applies the commit.
+     *
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Committed> commitFromFetchSession(
+            String group, String topicName, int partition, long offset, String metadata, long generation) {
+        return commit(group, topicName, partition, offset, metadata, OptionalLong.of(generation), id -> {});
+    }
+
+    private CompletableFuture<Committed> commit(
+            String group,
+            String topicName,
+            int partition,
+            long offset,
+            String metadata,
+            OptionalLong generation,
+            Consumer<PartitionId> requirement) {
+        requireValidName(group);
+        return shards.withTopic(
+                topicName, topic -> commit(group, topic, partition, offset, metadata, generation, requirement));
+    }
+
+    private CompletableFuture<Committed> commit(
+            String group,
+            Topic topic,
+            int partition,
+            long offset,
+            String metadata,
+            OptionalLong generation,
+            Consumer<PartitionId> requirement) {
+        PartitionId id = Catalog.require(topic, partition);
+        if (metadata.length() > limits.metadataCharsMax()) {
+            throw Limits.reached(
+                    "metadata of %d characters".formatted(metadata.length()),
+                    limits.metadataCharsMax(),
+                    "mq.limits.metadata-chars-max");
+        }
+        limiter.requireRoomFor(group);
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        return sequencer.commit(group, () -> {
+            requirement.accept(id);
+            Shard shard = shards.of(topic, partition);
+            return shard.journal()
+                    .submit(new CommitOffsetCommand(
+                            group,
+                            id,
+                            offset,
+                            metadata,
+                            now,
+                            shard.hasLevel(FeatureLevels.GENERATIONS) ? generation : OptionalLong.empty()));
+        });
+    }
+
+    /**
+     * Moves a group's offsets forward or backward. The seek is atomic within each shard, but may succeed in one shard
+     * and fail in another. Connected members continue from the new offsets, and can commit only messages delivered
+     * after the seek.
+     *
+     * @return the result for each partition; for a dry run, the result that the seek would have
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<List<Sought>> seek(SeekRequest request) {
+        requireValidName(request.group());
+        limiter.requireRoomFor(request.group());
+        return seeker.seek(request);
+    }
+
+    public void requireValidName(String group) {
+        limiter.requireValidName(group);
+    }
+
+    /** Returns the detector of stuck consumers, to which the API layer reports client disconnects. */
+    public StuckReaders stuckReaders() {
+        return stuckReaders;
+    }
+
+    /** Returns the sorted names of all groups that have offsets, settings or members. */
+    public Set<String> names() {
+        Set<String> names = state.groups();
+        names.addAll(subscriptions.groupsWithMembers());
+        return names;
+    }
+
+    /** @throws BrokerException {@link Reason#GROUP_NOT_FOUND} */
+    public GroupDescription describe(String group) {
+        List<MemberDescription> members = members(group);
+        Set<String> topics = new TreeSet<>();
+        members.forEach(member -> topics.add(member.topic()));
+        state.topicsOf(group).forEach(topic -> topics.add(topic.name()));
+        if (topics.isEmpty() && !state.hasGroup(group)) {
+            throw notFound(group);
+        }
+        List<GroupPartition> partitions = new ArrayList<>();
+        for (String topic : topics) {
+            state.topic(topic).ifPresent(t -> describe(group, t, members, partitions));
+        }
+        Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
+        List<QueueStatistics> statistics = queues.statistics(group);
+        List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
+        statistics.forEach(queue -> problems.addAll(queue.pauses()));
+        topics.forEach(topic -> state.topic(topic).ifPresent(t -> problems.addAll(queues.damage(group, t))));
+        return new GroupDescription(
+                group,
+                members,
+                partitions,
+                problems,
+                state.settings(group),
+                record.map(GroupRecord::createdAt),
+                statistics);
+    }
+
+    private List<MemberDescription> members(String group) {
+        return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group);
+    }
+
+    private void describe(
+            String group, Topic topic, List<MemberDescription> members, List<GroupPartition> descriptions) {
+        for (int i = 0; i < topic.partitions(); i++) {
+            int partition = i;
+            Optional<MemberDescription> owner = members.stream()
+                    .filter(member -> member.topic().equals(topic.name())
+                            && member.positions().containsKey(partition))
+                    .findFirst();
+            state.log(topic.partition(partition))
+                    .ifPresent(log -> descriptions.add(describe(group, topic, partition, log, owner)));
+        }
+    }
+
+    private GroupPartition describe(
+            String group, Topic topic, int partition, SegmentLog log, Optional<MemberDescription> owner) {
+        Optional<GroupOffset> committed = state.offset(group, topic.partition(partition));
+        long start = log.start();
+        long end = log.end();
+        long next = Math.max(start, committed.map(GroupOffset::offset).orElse(start));
+        return new GroupPartition(
+                topic.name(),
+                partition,
+                committed.map(c -> OptionalLong.of(c.offset())).orElse(OptionalLong.empty()),
+                committed.map(GroupOffset::metadata).orElse(""),
+                committed.filter(GroupOffset::isCommitted).map(GroupOffset::committedAt),
+                end,
+                queues.unsettled(group, topic, partition).orElse(Math.max(0, end - next)),
+                owner.map(MemberDescription::consumerId),
+                owner.map(o -> OptionalLong.of(o.positions().get(partition))).orElse(OptionalLong.empty()));
+    }
+
+    /**
+     * Returns a group's progress in each partition of a topic.
+     *
+     * @throws BrokerException {@link Reason#TOPIC_NOT_FOUND}, or {@link Reason#GROUP_NOT_FOUND} if the group does not
+     *     exist for any topic
+     */
+    public List<GroupPartition> offsets(String group, String topicName) {
+        Topic topic = state.requireTopic(topicName);
+        if (!state.hasGroup(group) && !subscriptions.hasMembers(group)) {
+            throw notFound(group);
+        }
+        List<GroupPartition> partitions = new ArrayList<>();
+        describe(group, topic, subscriptions.members(group), partitions);
+        return partitions;
+    }
+
+    /**
+     * Deletes a group and all its committed offsets.
+     *
+     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND} or {@link Reason#GROUP_HAS_MEMBERS}
+     */
+    public CompletableFuture<Boolean> delete(String group) {
+        requireDeletable(group);
+        return sequencer
+                .change(group, () -> {
+                    // Check again, because a member may have joined while this deletion waited for another change.
+                    requireDeletable(group);
+                    return limiter.deleteEverywhere(group);
+                })
+                .thenApply(wasThere -> {
+                    subscriptions.groupDeleted(group);
+                    return wasThere;
+                });
+    }
+
+    static BrokerException hasMembers(String group) {
+        return BrokerException.of(
+                Reason.GROUP_HAS_MEMBERS,
+                "consumer group '%s' has members; end their subscriptions first".formatted(group),
+                Map.of("consumer_group", group));
+    }
+
+    private void requireDeletable(String group) {
+        if (subscriptions.hasMembers(group)
+                || !queues.dispatchers().members(group).isEmpty()) {
+            throw hasMembers(group);
+        }
+        if (!state.hasGroup(group)) {
+            throw notFound(group);
+        }
+    }
+
+    private static BrokerException notFound(String group) {
+        return BrokerException.of(
+                Reason.GROUP_NOT_FOUND,
+                "consumer group '%s' has no committed offsets and no members"
+                        .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
+                Map.of("consumer_group", group));
+    }
+}

@@ -1,0 +1,93 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Detects consumers that repeatedly disconnect right after receiving the same message, and therefore never get past it.
+ *
+ * <p>Thread-safe.
+ */
+public final class StuckReaders {
+
+    private static final Logger LOG = System.getLogger(StuckReaders.class.getName());
+
+    /**
+     * The number of consecutive disconnects at one offset after which a consumer counts as stuck. One or two may be a
+     * coincidence.
+     */
+    private static final int TIMES = 3;
+
+    /** The maximum number of consumers tracked. The one that disconnected longest ago is evicted first. */
+    private static final int READERS_MAX = 1000;
+
+    private final Map<Reader, Ends> ends = new LinkedHashMap<>();
+
+    /**
+     * Identifies the consumer of a partition.
+     *
+     * @param group the group name; empty for a consumer without a group
+     * @param client the client's host for a consumer without a group; otherwise empty
+     */
+    public record Reader(String group, String client, String topic, int partition) {
+
+        @Override
+        public String toString() {
+            return group.isEmpty() ? "readers at " + client : "consumers of group '" + group + "'";
+        }
+    }
+
+    /** @param bytes the size of the message as sent */
+    private record Ends(long offset, int bytes, String advice, int times) {}
+
+    /**
+     * Records that a consumer disconnected right after it was sent a message.
+     *
+     * @param bytes the size of the message as sent
+     * @param advice the likely cause and its fix, appended to the warning
+     */
+    public synchronized void ended(Reader reader, long offset, int bytes, String advice) {
+        Ends before = ends.remove(reader);
+        int times = before != null && before.offset == offset ? before.times + 1 : 1;
+        Ends now = new Ends(offset, bytes, advice, times);
+        ends.put(reader, now);
+        if (ends.size() > READERS_MAX) {
+            Iterator<Reader> eldest = ends.keySet().iterator();
+            eldest.next();
+            eldest.remove();
+        }
+        if (times == TIMES) {
+            LOG.log(Level.WARNING, text(reader, now));
+        }
+    }
+
+    /** Resets the disconnect count of a consumer that has made progress. */
+    public synchronized void passed(Reader reader) {
+        ends.remove(reader);
+    }
+
+    private static String text(Reader reader, Ends end) {
+        return "%s have disconnected %d times in a row right after offset %d of topic '%s', partition %d, a message of %d bytes: %s"
+                .formatted(reader, end.times, end.offset, reader.topic, reader.partition, end.bytes, end.advice);
+    }
+
+    /** Returns a message for each partition in which the group is stuck. The list is normally empty. */
+    synchronized List<String> problems(String group, List<GroupPartition> partitions) {
+        return partitions.stream()
+                .map(partition -> problem(new Reader(group, "", partition.topic(), partition.partition()), partition))
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    private String problem(Reader reader, GroupPartition partition) {
+        Ends end = ends.get(reader);
+        boolean isStuck =
+                end != null && end.times >= TIMES && partition.committed().orElse(0) <= end.offset;
+        return isStuck ? text(reader, end) : "";
+    }
+}

@@ -1,0 +1,253 @@
+package io.mq.core.broker.maintenance;
+
+import io.mq.core.broker.encryption.EncryptionMaintenance;
+import io.mq.core.broker.group.GroupRegistry;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.metrics.TrafficCounters;
+import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.FeatureLevelUpgrader;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.topic.TopicPropagator;
+
+import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.EncryptionSettings;
+import io.mq.core.config.RetentionSettings;
+import io.mq.core.config.StorageSettings;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.queue.Queues;
+import io.mq.core.storage.Scrubber;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Schedules the broker's periodic maintenance tasks, such as checkpoints, retention, scrubbing, disk space checks,
+ * ending stalled subscriptions and rate sampling.
+ */
+public final class BrokerMaintenance {
+
+    private static final Logger LOG = System.getLogger(BrokerMaintenance.class.getName());
+
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    /** The interval of queue maintenance. Message delays, leases and long polls expire at most this much too late. */
+    private static final Duration QUEUE_TICK = Duration.ofMillis(100);
+
+    /**
+     * The maximum number of producers expired by one command. The limit keeps the command small compared with the
+     * messages in the same group commit.
+     */
+    private static final int EXPIRED_MAX = 1000;
+
+    /**
+     * The intervals and limits of the maintenance tasks.
+     *
+     * @param retention the default retention time, for topics that do not set their own
+     * @param retentionBytes the default retention size, for topics that do not set their own
+     */
+    public record Schedule(
+            Duration checkpointInterval,
+            long checkpointJournalBytes,
+            Duration retentionInterval,
+            Duration retention,
+            long retentionBytes,
+            long scrubBytesPerSecond,
+            Duration scrubInterval,
+            Duration producerExpiration,
+            long encryptionBytesPerSecond) {
+
+        public static Schedule from(Configuration configuration) {
+            return new Schedule(
+                    configuration.get(StorageSettings.CHECKPOINT_INTERVAL),
+                    configuration.get(StorageSettings.CHECKPOINT_JOURNAL_BYTES),
+                    configuration.get(RetentionSettings.INTERVAL),
+                    configuration.get(RetentionSettings.RETENTION),
+                    configuration.get(RetentionSettings.RETENTION_BYTES),
+                    configuration.get(StorageSettings.SCRUB_BYTES_PER_SECOND),
+                    configuration.get(StorageSettings.SCRUB_INTERVAL),
+                    configuration.get(RetentionSettings.PRODUCER_EXPIRATION),
+                    configuration.get(EncryptionSettings.BYTES_PER_SECOND));
+        }
+    }
+
+    private final Schedule schedule;
+    private final Shards shards;
+    private final TopicPropagator propagator;
+    private final GroupRegistry registry;
+    private final FeatureLevelUpgrader levels;
+    private final EncryptionMaintenance encryption;
+    private final Subscriptions subscriptions;
+    private final Queues queues;
+    private final DiskSpace diskSpace;
+    private final TrafficCounters counters;
+    private final Scrubber scrubber;
+    private final BrokerListener listener;
+    private final InstantSource clock;
+    private final LongSupplier nanoClock;
+
+    /** Accessed only by the producer expiry task. */
+    private final ClockJumpDetector clockJumps;
+
+    private long lastSampleNanos;
+
+    /** The start time of the scrubber's latest pass. Accessed only by the scrubbing task. */
+    private long scrubStartNanos;
+
+    public BrokerMaintenance(
+            Schedule schedule,
+            Shards shards,
+            TopicPropagator propagator,
+            GroupRegistry registry,
+            FeatureLevelUpgrader levels,
+            EncryptionMaintenance encryption,
+            Subscriptions subscriptions,
+            Queues queues,
+            DiskSpace diskSpace,
+            TrafficCounters counters,
+            Scrubber scrubber,
+            BrokerListener listener,
+            InstantSource clock,
+            LongSupplier nanoClock) {
+        this.schedule = schedule;
+        this.shards = shards;
+        this.propagator = propagator;
+        this.registry = registry;
+        this.levels = levels;
+        this.encryption = encryption;
+        this.subscriptions = subscriptions;
+        this.queues = queues;
+        this.diskSpace = diskSpace;
+        this.counters = counters;
+        this.scrubber = scrubber;
+        this.listener = listener;
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.clockJumps = new ClockJumpDetector(clock, nanoClock);
+        this.lastSampleNanos = nanoClock.getAsLong();
+        this.scrubStartNanos = lastSampleNanos - schedule.scrubInterval.toNanos();
+    }
+
+    public interface Task {
+        void run() throws IOException;
+    }
+
+    /** Schedules all tasks. They run until the scheduler is shut down. */
+    public void startOn(ScheduledExecutorService scheduler) {
+        repeat(scheduler, "disk space check", TICK, diskSpace::refresh);
+        for (Shard shard : shards.all()) {
+            repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data()));
+        }
+        if (shards.count() > 1) {
+            repeat(scheduler, "topic propagation", TICK, propagator::reconcile);
+            repeat(scheduler, "group propagation", SECOND, registry::propagate);
+            // Raising the feature level can also move a group's coordinator, so reacting to leader changes is not
+            // enough.
+            repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endElsewhere);
+        }
+        repeat(
+                scheduler,
+                "retention",
+                schedule.retentionInterval,
+                new RetentionEnforcer(shards, schedule, queues.maintenance(), clock)::enforce);
+        repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.maintenance()::step);
+        repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
+        repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
+        repeat(scheduler, "group cleanup", MINUTE, registry::sweep);
+        repeat(scheduler, "feature level check", SECOND, levels::step);
+        repeat(scheduler, "encryption check", TICK, encryption::step);
+        repeat(scheduler, "stall check", TICK, subscriptions::endStalled);
+        repeat(scheduler, "check for members that did not rejoin", TICK, subscriptions::endWaits);
+        repeat(scheduler, "rate sampling", SECOND, this::sampleRates);
+        if (schedule.encryptionBytesPerSecond > 0) {
+            repeat(
+                    scheduler,
+                    "encryption of older messages",
+                    SECOND,
+                    () -> encryption.encryptStored(schedule.encryptionBytesPerSecond, scheduler::isShutdown));
+        }
+        if (schedule.scrubBytesPerSecond > 0) {
+            repeat(scheduler, "scrub", SECOND, this::scrub);
+        }
+    }
+
+    public static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (IOException | RuntimeException e) {
+                // An uncaught exception would silently cancel the periodic task, although the next run may succeed.
+                LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e);
+            }
+        };
+        var unused =
+                scheduler.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void checkpointIfDue(ShardData data) throws IOException {
+        boolean isDue = data.checkpointer().ageNanos() >= schedule.checkpointInterval.toNanos()
+                || data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes
+                || data.checkpointer().isWanted();
+        if (isDue && data.journal().isHealthy()) {
+            long start = nanoClock.getAsLong();
+            if (data.checkpoint()) {
+                listener.checkpointed(nanoClock.getAsLong() - start);
+            }
+        }
+    }
+
+    /** Submits commands that expire idle producers in the shards that this node leads. */
+    void expireProducers() {
+        Instant idleSince = clock.instant().minus(schedule.producerExpiration);
+        if (clockJumps.isWithin(schedule.producerExpiration)) {
+            // After a clock jump, active producers may look idle. Expiring one could let its retries be stored twice.
+            return;
+        }
+        shards.all().stream()
+                .filter(shard -> shard.leadership().isLeading())
+                .forEach(shard -> expireProducers(shard, idleSince));
+    }
+
+    private static void expireProducers(Shard shard, Instant idleSince) {
+        List<Long> idle = shard.state().producers().idleSince(idleSince);
+        for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
+            List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
+            shard.journal().submit(new ExpireProducersCommand(some, idleSince)).exceptionally(e -> {
+                LOG.log(Level.DEBUG, "Expiry of producers will be retried: {0}", e.toString());
+                return null;
+            });
+        }
+    }
+
+    /**
+     * Runs one step of the scrubber. A new pass starts at most once per scrub interval; otherwise a small data set
+     * would be reread continuously.
+     */
+    private void scrub() {
+        if (scrubber.isBetweenPasses()) {
+            long now = nanoClock.getAsLong();
+            if (now - scrubStartNanos < schedule.scrubInterval.toNanos()) {
+                return;
+            }
+            scrubStartNanos = now;
+        }
+        scrubber.advance(schedule.scrubBytesPerSecond);
+    }
+
+    private void sampleRates() {
+        long now = nanoClock.getAsLong();
+        counters.sample((now - lastSampleNanos) / 1e9);
+        lastSampleNanos = now;
+    }
+}

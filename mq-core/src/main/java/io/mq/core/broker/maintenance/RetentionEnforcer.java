@@ -1,0 +1,150 @@
+package io.mq.core.broker.maintenance;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.QueueMaintenance;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.Retention;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Enforces retention in the shards that this node leads, by journaling a new start offset for each log. The next
+ * checkpoint deletes the segment files.
+ */
+final class RetentionEnforcer {
+    private static final Logger LOG = System.getLogger(RetentionEnforcer.class.getName());
+
+    /**
+     * The retention time of the side log that holds message copies for queue groups. Older copies that are still needed
+     * are copied again, so that their segments can be deleted.
+     */
+    private static final Duration KEPT_COPIES = Duration.ofDays(1);
+
+    private final Shards shards;
+    private final BrokerMaintenance.Schedule defaults;
+    private final QueueMaintenance queues;
+    private final InstantSource clock;
+
+    RetentionEnforcer(Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
+        this.shards = shards;
+        this.defaults = defaults;
+        this.queues = queues;
+        this.clock = clock;
+    }
+
+    void enforce() {
+        for (Shard shard : shards.all()) {
+            if (shard.leadership().isLeading()) {
+                for (Topic topic : shard.state().catalog().topics()) {
+                    topic.logs()
+                            .forEach(id ->
+                                    shard.state().logs().find(id).ifPresent(log -> enforce(shard, topic, id, log)));
+                }
+            }
+        }
+    }
+
+    private void enforce(Shard shard, Topic topic, PartitionId id, SegmentLog log) {
+        try {
+            long newStart = id.isSide() ? startOfSide(shard, id, log) : startOfPartition(topic, id, log);
+            if (newStart > log.start()) {
+                release(shard, id, log, newStart);
+            }
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "Retention of topic ''{0}'', partition {1}, will be retried: {2}",
+                    topic.name(),
+                    id.name(),
+                    e);
+        }
+    }
+
+    private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
+        List<Backlog> users = shard.state().backlogs().using(id);
+        if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
+            return;
+        }
+        // Advance to newStart only after the messages that queues still need have been copied. Queues drop their ready
+        // messages below the requested start, even if the log cannot advance that far.
+        long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
+        if (free > log.start()) {
+            advance(shard, id, free);
+        }
+        queues.clear(id, newStart, users, () -> advance(shard, id, newStart));
+    }
+
+    /** Returns whether a running redrive may still need to read dead letters from this log. */
+    private static boolean isRedrivingFrom(PartitionId log, Backlog backlog) {
+        return backlog.id().partition().topicId() != log.topicId()
+                && backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
+    }
+
+    private long startOfPartition(Topic topic, PartitionId id, SegmentLog log) throws IOException {
+        TopicConfig config = topic.config();
+        long newStart = Retention.newStart(
+                log,
+                config.retention().orElse(defaults.retention()),
+                config.retentionBytes().orElse(defaults.retentionBytes()),
+                clock.instant());
+        return newStart > log.start() && config.lifetime().keepUnsettled().orElse(false)
+                ? Math.min(newStart, firstUnsettled(topic, id))
+                : newStart;
+    }
+
+    /**
+     * Returns the lowest offset that any queue group has not settled. Returns 0, which retains everything, if no queue
+     * group reads the topic, or if one of the groups has no offset in this partition yet.
+     */
+    private long firstUnsettled(Topic topic, PartitionId id) {
+        StateView state = shards.state();
+        return state.queueGroups().stream()
+                .flatMap(group -> state
+                        .offset(group, id)
+                        .map(GroupOffset::offset)
+                        .or(() -> Optional.of(0L).filter(all -> reads(group, topic)))
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .orElse(0L);
+    }
+
+    private boolean reads(String group, Topic topic) {
+        return shards.state()
+                .offsets(group)
+                .anyMatch(offset -> offset.partition().topicId() == topic.id());
+    }
+
+    private long startOfSide(Shard shard, PartitionId id, SegmentLog log) throws IOException {
+        long unneeded = Math.min(log.end(), shard.state().logs().firstNeeded(id));
+        return id.equals(id.main().side(SideLogKind.KEPT))
+                ? Math.max(unneeded, Retention.newStart(log, KEPT_COPIES, TopicConfig.UNLIMITED, clock.instant()))
+                : unneeded;
+    }
+
+    private static void advance(Shard shard, PartitionId id, long newStart) {
+        var unused = shard.journal()
+                .submit(new AdvanceLogStartCommand(id, newStart))
+                .thenRun(shard.data().checkpointer()::want)
+                .exceptionally(e -> {
+                    LOG.log(Level.DEBUG, "Retention of {0} will be retried: {1}", id, e);
+                    return null;
+                });
+    }
+}

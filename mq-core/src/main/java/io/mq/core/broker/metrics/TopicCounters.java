@@ -1,0 +1,68 @@
+package io.mq.core.broker.metrics;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts a topic's traffic on this node since startup. Thread-safe. */
+public final class TopicCounters {
+
+    private final LongAdder publishedMessages = new LongAdder();
+    private final LongAdder publishedBytes = new LongAdder();
+    private final LongAdder deliveredMessages = new LongAdder();
+    private final LongAdder deliveredBytes = new LongAdder();
+    private final LongAdder unreadableMessages = new LongAdder();
+    private final Rate publishRate = new Rate();
+    private final Rate deliveryRate = new Rate();
+
+    public void published(int messages, int bytes) {
+        publishedMessages.add(messages);
+        publishedBytes.add(bytes);
+    }
+
+    void delivered(int messages, long bytes) {
+        deliveredMessages.add(messages);
+        deliveredBytes.add(bytes);
+    }
+
+    void passedOver(long messages) {
+        unreadableMessages.add(messages);
+    }
+
+    void sample(double secondsSinceLast) {
+        publishRate.sample(publishedMessages(), secondsSinceLast);
+        deliveryRate.sample(deliveredMessages(), secondsSinceLast);
+    }
+
+    public long publishedMessages() {
+        return publishedMessages.sum();
+    }
+
+    public long publishedBytes() {
+        return publishedBytes.sum();
+    }
+
+    public long deliveredMessages() {
+        return deliveredMessages.sum();
+    }
+
+    public long deliveredBytes() {
+        return deliveredBytes.sum();
+    }
+
+    /**
+     * Returns the number of malformed messages that were skipped during delivery. A message counts once for each reader
+     * that skipped it.
+     */
+    public long unreadableMessages() {
+        return unreadableMessages.sum();
+    }
+
+    /** Returns the messages published per second, averaged over about ten seconds. */
+    public double publishedPerSecond() {
+        return publishRate.perSecond();
+    }
+
+    /** Returns the messages delivered per second, averaged over about ten seconds. */
+    public double deliveredPerSecond() {
+        return deliveryRate.perSecond();
+    }
+}

@@ -1,0 +1,46 @@
+package io.mq.core.broker.metrics;
+
+import io.mq.core.message.Topic;
+import io.mq.core.overview.Traffic;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Holds this node's counters for each topic and for forwarded calls. Thread-safe. */
+public final class TrafficCounters {
+
+    private final Map<Integer, TopicCounters> byTopic = new ConcurrentHashMap<>();
+
+    private final ForwardingCounters forwarded = new ForwardingCounters();
+
+    public TopicCounters of(Topic topic) {
+        return byTopic.computeIfAbsent(topic.id(), id -> new TopicCounters());
+    }
+
+    public ForwardingCounters forwarded() {
+        return forwarded;
+    }
+
+    public void remove(Topic topic) {
+        byTopic.remove(topic.id());
+    }
+
+    /** Returns the messages delivered per second over all topics, averaged over about ten seconds. */
+    public double deliveredPerSecond() {
+        return byTopic.values().stream()
+                .mapToDouble(TopicCounters::deliveredPerSecond)
+                .sum();
+    }
+
+    public void sample(double secondsSinceLast) {
+        byTopic.values().forEach(counters -> counters.sample(secondsSinceLast));
+    }
+
+    /** Returns the number of messages published and delivered since startup, by topic id. */
+    public Map<Integer, Traffic> traffic() {
+        Map<Integer, Traffic> traffic = new HashMap<>();
+        byTopic.forEach((id, topic) ->
+                traffic.put(id, new Traffic((double) topic.publishedMessages(), (double) topic.deliveredMessages())));
+        return traffic;
+    }
+}

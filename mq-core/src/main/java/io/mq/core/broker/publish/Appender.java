@@ -1,0 +1,152 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.broker.encryption.BatchEncryptor;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.metrics.TrafficCounters;
+import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.ScheduleCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.journal.Journal;
+import io.mq.core.message.Due;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.ScheduleId;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.StateMemory;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Timestamps and encrypts published batches and submits them to the journal. Every publish goes through this class.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Appender {
+
+    private final Shards shards;
+    private final StateMemory queueMemory;
+    private final BatchEncryptor encryptor;
+    private final Durability strongest;
+    private final DiskSpace diskSpace;
+    private final TrafficCounters counters;
+    private final BrokerListener listener;
+    private final InstantSource clock;
+    private final LongSupplier nanoClock;
+
+    /** @param strongest the durability that the journal guarantees for every acknowledged command */
+    public Appender(
+            Shards shards,
+            StateMemory queueMemory,
+            BatchEncryptor encryptor,
+            Durability strongest,
+            DiskSpace diskSpace,
+            TrafficCounters counters,
+            BrokerListener listener,
+            InstantSource clock,
+            LongSupplier nanoClock) {
+        this.shards = shards;
+        this.queueMemory = queueMemory;
+        this.encryptor = encryptor;
+        this.strongest = strongest;
+        this.diskSpace = diskSpace;
+        this.counters = counters;
+        this.listener = listener;
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Checks that the broker can accept a publish with the requested durability.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} or {@link Reason#DURABILITY_NOT_AVAILABLE}
+     */
+    public void requireAvailable(Optional<Durability> durability) {
+        if (durability.isPresent() && durability.get().compareTo(strongest) > 0) {
+            throw BrokerException.of(
+                    Reason.DURABILITY_NOT_AVAILABLE,
+                    "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
+        }
+        diskSpace.requireRoom();
+    }
+
+    /**
+     * Submits a validated batch to the journal. The future completes when the batch is durable and, unless it is
+     * scheduled for later, visible to readers.
+     */
+    CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
+        long startNanos = nanoClock.getAsLong();
+        // Use millisecond precision, as storage does, so that the producer and all readers see the same timestamp.
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        int count = batch.count();
+        int size = batch.sizeInBytes();
+        Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
+        if (!delay.isZero()) {
+            queueMemory.requireMemoryToSchedule();
+        }
+        PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
+        RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
+        Journal journal = shards.of(topic, partition.partition()).journal();
+        CompletableFuture<AppendCommand.Appended> appending = delay.isZero()
+                ? journal.submit(new AppendCommand(log, stored))
+                : journal.submit(new ScheduleCommand(log, now.plus(delay).toEpochMilli(), stored))
+                        .thenApply(offset -> new AppendCommand.Appended(offset, false));
+        return appending.thenApply(appended -> {
+            if (!appended.isDuplicate()) {
+                counters.of(topic).published(count, size);
+                listener.published(count, size, nanoClock.getAsLong() - startNanos);
+            }
+            return log.isSide()
+                    ? new Published(
+                            topic.name(),
+                            partition,
+                            Published.NO_OFFSET,
+                            now,
+                            strongest,
+                            false,
+                            Optional.of(ScheduleId.of(new Place(log, appended.baseOffset()))))
+                    : new Published(
+                            topic.name(),
+                            partition,
+                            appended.baseOffset(),
+                            now,
+                            strongest,
+                            appended.isDuplicate(),
+                            Optional.empty());
+        });
+    }
+
+    /**
+     * Prepares a batch for storage: sets its append time, encrypts it if required, and counts its size against the free
+     * disk space.
+     */
+    public RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch) {
+        return storable(topic, log, batch, clock.millis());
+    }
+
+    /**
+     * Like {@link #storable(Topic, PartitionId, RecordBatch)}, for a write that may use the reserved disk space.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} if the reserved space is also exhausted
+     */
+    public RecordBatch storableInReserve(Topic topic, PartitionId log, RecordBatch batch) {
+        diskSpace.requireReserve(batch.sizeInBytes());
+        return storable(topic, log, batch);
+    }
+
+    private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
+        batch.stampAppendTime(nowMillis);
+        RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
+        diskSpace.take(stored.sizeInBytes());
+        return stored;
+    }
+}

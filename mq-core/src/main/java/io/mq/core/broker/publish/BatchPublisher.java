@@ -1,0 +1,167 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.Partitioner;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RegionBuffers;
+import io.mq.core.command.OpenProducerCommand.Opened;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Due;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.ProducerStates;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Publishes batches that were encoded by the producer, and initializes idempotent producers.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class BatchPublisher {
+
+    /** The allowance for a record's encoding overhead: tags, lengths and the framing of a typical number of headers. */
+    private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
+
+    private final Shards shards;
+    private final ProducerOpener opener;
+    private final Appender appender;
+    private final Limits limits;
+    private final Partitioner partitioner = new Partitioner();
+    private final RegionBuffers regionBuffers = new RegionBuffers();
+
+    public BatchPublisher(Shards shards, Appender appender, Limits limits, InstantSource clock) {
+        this.shards = shards;
+        this.opener = new ProducerOpener(shards, limits.producersMax(), clock);
+        this.appender = appender;
+        this.limits = limits;
+    }
+
+    /** Returns the maximum size of a batch in bytes. The limit applies to compressed and uncompressed batches. */
+    public int batchBytesMax() {
+        return limits.batchBytesMax();
+    }
+
+    /**
+     * The information that a producer needs before it publishes to a topic.
+     *
+     * @param topic the topic's current metadata
+     * @param producer the epoch and next sequence numbers; only meaningful for an idempotent producer
+     */
+    public record Start(Topic topic, Opened producer) {}
+
+    /**
+     * Looks up the topic and, for an idempotent producer, starts a new epoch.
+     *
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Start> start(ProducerOpenRequest opening) {
+        return shards.withTopic(opening.topic(), topic -> {
+            CompletableFuture<Opened> opened = opening.producerId() == 0
+                    ? CompletableFuture.completedFuture(new Opened(0, Map.of()))
+                    : opener.open(topic, opening);
+            return opened.thenApply(producer -> new Start(topic, producer));
+        });
+    }
+
+    /**
+     * Publishes a batch atomically. The future completes when the batch has reached {@link Published#durability} and is
+     * visible to readers. If the topic validates compressed batches, the batch is decompressed on the calling thread.
+     *
+     * @param wanted the target partition; empty for round-robin
+     * @param batch a batch without offset or append time; the broker takes ownership of it
+     * @throws BrokerException if the batch is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Published> publish(
+            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability) {
+        return publish(topicName, wanted, batch, durability, Due.NOW);
+    }
+
+    /** Publishes a batch atomically, either now or at the time given by {@code due}. */
+    public CompletableFuture<Published> publish(
+            String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+        if (batch.producerId() != 0 && due != Due.NOW) {
+            throw Bounds.invalid(
+                    "batch",
+                    "must have no producer_id if it is scheduled: sequence numbers are tied to a partition's offsets");
+        }
+        return shards.withPartition(
+                topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due));
+    }
+
+    private CompletableFuture<Published> publish(
+            Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+        appender.requireAvailable(durability);
+        requireValid(topic, batch);
+        PartitionId partition = partition(topic, wanted, batch);
+        if (batch.producerId() != 0) {
+            requireRoomFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
+        }
+        return appender.append(topic, partition, batch, due);
+    }
+
+    private void requireValid(Topic topic, RecordBatch batch) {
+        if (batch.sizeInBytes() > limits.batchBytesMax()) {
+            throw refused(
+                    "batch: found %d bytes, at most %d are allowed; send smaller batches or raise mq.limits.message-bytes-max"
+                            .formatted(batch.sizeInBytes(), limits.batchBytesMax()));
+        }
+        int recordBytesMax = limits.messageBytesMax(topic) + RECORD_OVERHEAD_BYTES;
+        try {
+            batch.requireValid(recordBytesMax, limits.batchBytesMax());
+        } catch (InvalidBatchException e) {
+            throw refused("batch." + e.getMessage());
+        }
+        if (topic.config().validateCompressed().orElse(false)) {
+            requireValidDecompressed(topic, batch, recordBytesMax);
+        }
+    }
+
+    private void requireValidDecompressed(Topic topic, RecordBatch batch, int recordBytesMax) {
+        try {
+            batch.requireValidDecompressed(recordBytesMax, regionBuffers);
+        } catch (InvalidBatchException e) {
+            throw refused(
+                    "batch.%s; topic '%s' validates compressed batches: send an encoded mq.Records, compressed as one LZ4 block or ZSTD frame, with its count and uncompressed_size"
+                            .formatted(e.getMessage(), topic.name()));
+        }
+    }
+
+    private static BrokerException refused(String text) {
+        return BrokerException.of(Reason.INVALID_BATCH, text, Map.of("field", "batch"));
+    }
+
+    private PartitionId partition(Topic topic, OptionalInt wanted, RecordBatch batch) {
+        if (wanted.isPresent()) {
+            return Catalog.require(topic, wanted.getAsInt());
+        }
+        if (batch.producerId() != 0) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "partition must be set: a producer's sequence belongs to one partition",
+                    Map.of("field", "partition"));
+        }
+        return topic.partition(partitioner.choose(Optional.empty(), topic.partitions()));
+    }
+
+    private void requireRoomFor(long producerId, PartitionId partition, Shard shard) {
+        ProducerStates producers = shard.state().producers();
+        if (producers.sequencesSize() >= limits.producerPartitionsMax()
+                && !producers.hasSequences(producerId, partition)) {
+            throw Limits.reached(
+                    "another partition of a producer",
+                    limits.producerPartitionsMax(),
+                    "mq.limits.producer-partitions-max");
+        }
+    }
+}

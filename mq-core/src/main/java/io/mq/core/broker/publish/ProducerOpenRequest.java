@@ -1,0 +1,19 @@
+package io.mq.core.broker.publish;
+
+import java.util.OptionalInt;
+
+/**
+ * A producer's request to start publishing.
+ *
+ * @param topic the topic that the producer will write to
+ * @param producerId the id of an idempotent producer, or 0 for none; opening starts a new epoch and fences earlier ones
+ * @param after the expected previous epoch; the request is rejected if a later epoch exists. Empty to skip this check
+ * @param shard the only shard that the producer will write to; empty for all shards
+ */
+public record ProducerOpenRequest(String topic, long producerId, OptionalInt after, OptionalInt shard) {
+
+    /** Creates a request for all shards that does not check the previous epoch. */
+    public static ProducerOpenRequest of(String topic, long producerId) {
+        return new ProducerOpenRequest(topic, producerId, OptionalInt.empty(), OptionalInt.empty());
+    }
+}

@@ -1,0 +1,144 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.AdoptProducerCommand;
+import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.OpenProducerCommand.Opened;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Topic;
+import io.mq.core.state.ProducerState;
+import io.mq.core.state.ProducerStates;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Starts a new epoch for an idempotent producer. The catalog assigns the epoch and the topic's other shards adopt it,
+ * which fences earlier epochs in all of them.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+final class ProducerOpener {
+
+    /**
+     * The maximum number of attempts to open a producer. An attempt is repeated if a shard has a later epoch than the
+     * catalog. Several retries are needed only if the same producer is opened concurrently.
+     */
+    private static final int ATTEMPTS = 5;
+
+    private final Shards shards;
+    private final int producersMax;
+    private final InstantSource clock;
+
+    ProducerOpener(Shards shards, int producersMax, InstantSource clock) {
+        this.shards = shards;
+        this.producersMax = producersMax;
+        this.clock = clock;
+    }
+
+    /** @param told the shards other than the catalog that must adopt the new epoch */
+    private record Attempt(Topic topic, long producerId, OptionalInt after, List<Shard> told, Instant now) {
+
+        AdoptProducerCommand adopting(int epoch) {
+            return new AdoptProducerCommand(producerId, epoch, topic.id(), now);
+        }
+    }
+
+    /**
+     * @throws BrokerException if the shard does not exist or there are too many producers; later errors fail the future
+     */
+    CompletableFuture<Opened> open(Topic topic, ProducerOpenRequest opening) {
+        long producerId = opening.producerId();
+        List<Shard> targets = targetShards(opening.shard());
+        ProducerStates known = shards.catalog().state().producers();
+        if (known.find(producerId).isEmpty() && known.size() >= producersMax) {
+            throw Limits.reached("another producer", producersMax, "mq.limits.producers-max");
+        }
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        return open(new Attempt(topic, producerId, opening.after(), targets, now), ATTEMPTS);
+    }
+
+    /** Returns the shards other than the catalog that must adopt the new epoch. */
+    private List<Shard> targetShards(OptionalInt only) {
+        if (only.isEmpty()) {
+            return shards.others();
+        }
+        int shard = only.getAsInt();
+        if (shard < 0 || shard >= shards.count()) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "shard: expected 0 to %d, found %d; omit it to write to all shards"
+                            .formatted(shards.count() - 1, shard),
+                    Map.of("field", "shard"));
+        }
+        return shard == 0 ? List.of() : List.of(shards.all().get(shard));
+    }
+
+    private CompletableFuture<Opened> open(Attempt attempt, int left) {
+        CompletableFuture<Opened> opened = shards.catalog()
+                .journal()
+                .submit(new OpenProducerCommand(attempt.producerId, attempt.topic.id(), attempt.now, attempt.after));
+        return attempt.topic.shards() == 1 || attempt.told.isEmpty()
+                ? opened
+                : opened.thenCompose(life -> propagate(attempt, life))
+                        .exceptionallyCompose(failure -> reopen(attempt, Failures.cause(failure), left));
+    }
+
+    private CompletableFuture<Opened> propagate(Attempt attempt, Opened opened) {
+        AdoptProducerCommand command = attempt.adopting(opened.epoch());
+        List<CompletableFuture<Opened>> adopted = attempt.told.stream()
+                .map(shard -> shard.journal().submit(command))
+                .toList();
+        return CompletableFuture.allOf(adopted.toArray(CompletableFuture[]::new))
+                .thenApply(all -> {
+                    Map<Integer, Integer> nextSequences = new TreeMap<>(opened.nextSequences());
+                    adopted.forEach(each -> nextSequences.putAll(each.join().nextSequences()));
+                    return new Opened(opened.epoch(), nextSequences);
+                });
+    }
+
+    /**
+     * Retries an open that a shard rejected because it has a later epoch. This happens if the catalog has expired a
+     * producer that stayed active in that shard. A request that names its previous epoch is not retried.
+     */
+    private CompletableFuture<Opened> reopen(Attempt attempt, Throwable failure, int left) {
+        if (left == 1
+                || attempt.after.isPresent()
+                || !(failure instanceof BrokerException fenced)
+                || fenced.reason() != Reason.PRODUCER_FENCED) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        int later = Integer.parseInt(fenced.metadata().get("epoch"));
+        return shards.catalog().barriers().pass().thenCompose(done -> {
+            if (epochInCatalog(attempt.producerId) >= later) {
+                // A concurrent request has started a later epoch. A retry would fence that epoch, although this request
+                // may have been abandoned.
+                return CompletableFuture.failedFuture(failure);
+            }
+            return shards.catalog()
+                    .journal()
+                    .submit(attempt.adopting(later))
+                    .handle((adopted, refusal) -> left - 1)
+                    .thenCompose(fewer -> open(attempt, fewer));
+        });
+    }
+
+    /** Returns the producer's latest epoch in the catalog, or 0 if the producer is unknown. */
+    private int epochInCatalog(long producerId) {
+        return shards.catalog()
+                .state()
+                .producers()
+                .find(producerId)
+                .map(ProducerState::epoch)
+                .orElse(0);
+    }
+}

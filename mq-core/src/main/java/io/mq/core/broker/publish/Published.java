@@ -1,0 +1,33 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.message.MessageId;
+import io.mq.core.message.PartitionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The result of publishing a message or a batch.
+ *
+ * @param topic the topic written to, which is the dead-letter topic if that was requested
+ * @param offset the offset of the first message; the other messages have consecutive offsets
+ * @param appendTime when this request was accepted; for a duplicate, this is not the original append time
+ * @param durability the kind of failure that the messages survive
+ * @param isDuplicate whether the producer had already sent this batch, so that it was not stored again
+ * @param scheduleId the schedule id of the first message, if the messages are scheduled for later
+ */
+public record Published(
+        String topic,
+        PartitionId partition,
+        long offset,
+        Instant appendTime,
+        Durability durability,
+        boolean isDuplicate,
+        Optional<String> scheduleId) {
+    /** The offset reported for a scheduled message, which gets its real offset only when it is due. */
+    public static final long NO_OFFSET = -1;
+
+    /** Returns the message id, or an empty string for a scheduled message. */
+    public String messageId() {
+        return scheduleId.isPresent() ? "" : MessageId.of(partition, offset);
+    }
+}

@@ -1,0 +1,109 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.error.Deadlines;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.ReadPool;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The thread pools of a broker. The broker does not use container-managed threads, because the container interrupts
+ * them at shutdown. An interrupt during file I/O makes the JDK close the file channel for all its users.
+ *
+ * @param delivery reads stored messages and delivers them to subscribers
+ * @param maintenance runs maintenance tasks such as checkpoints, retention and scrubbing
+ * @param sampler samples the statistics for the overview
+ * @param search runs topic searches, so that they do not delay consumers
+ * @param tail runs live tails of topics, so that searches do not delay them
+ * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
+ */
+public record BrokerThreads(
+        ExecutorService delivery,
+        ScheduledExecutorService maintenance,
+        ScheduledExecutorService sampler,
+        ExecutorService search,
+        ScheduledExecutorService tail,
+        ExecutorService journalFiles,
+        ThreadFactory journalWriter) {
+
+    /**
+     * Three threads, so that disk space checks still run while one thread takes a long checkpoint and another processes
+     * a segment.
+     */
+    private static final int MAINTENANCE_THREADS = 3;
+
+    /** Limits the CPU cores used by searches over small batches, regardless of the number of concurrent searches. */
+    private static final int SEARCH_THREADS = 2;
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    public static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
+        ScheduledThreadPoolExecutor maintenance = new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-upkeep"));
+        maintenance.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        maintenance.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        return new BrokerThreads(
+                new ReadPool(deliveryThreads, named("mq-delivery"), largeReads),
+                maintenance,
+                Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
+                new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
+                Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
+                Executors.newSingleThreadExecutor(named("mq-journal-files")),
+                named("mq-journal"));
+    }
+
+    private static ThreadFactory named(String name) {
+        AtomicInteger number = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /**
+     * Stops the maintenance, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
+     * repeated.
+     */
+    public void stopMaintenance() {
+        stop(maintenance);
+        stop(sampler);
+        stop(search);
+        stop(tail);
+    }
+
+    /** Stops all thread pools and waits for running tasks, without interrupting them. */
+    public void stop() {
+        stopMaintenance();
+        stop(delivery);
+        stop(journalFiles);
+    }
+
+    /**
+     * Shuts down an executor and waits for it, even if the caller is interrupted. The running tasks use files that the
+     * caller is about to close.
+     */
+    private static void stop(ExecutorService executor) {
+        executor.shutdown();
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        boolean wasInterrupted = false;
+        for (boolean isWaiting = true; isWaiting; ) {
+            try {
+                if (!executor.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    Deadlines.logMissed("stopping the broker's threads", STOP_TIMEOUT);
+                }
+                isWaiting = false;
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandCodec;
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.BrokerException;
+import io.mq.core.journal.Journal;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.state.ShardState;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A journal wrapper that enforces the node-wide memory budget. It charges each command until the command completes, and
+ * also charges the metadata that the command adds.
+ */
+public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
+        implements Journal {
+
+    /** The estimated heap overhead of a pending command: its futures, its queue entry and the caller's state. */
+    private static final int OVERHEAD_BYTES = 400;
+
+    /**
+     * Commands above this size may use only 15/16 of the journal's memory share. The rest lets offset commits and
+     * settlements proceed during a flood of publishes.
+     */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    @Override
+    public <R> CompletableFuture<R> submit(Command<R> command) {
+        long bytes = (long) CommandCodec.sizeOf(command) + OVERHEAD_BYTES;
+        if (!memory.tryAcquire(bytes, bytes > SMALL_BYTES ? memory.limit() / 16 * 15 : memory.limit())) {
+            return CompletableFuture.failedFuture(memory.refusal());
+        }
+        long metadataBytes;
+        try {
+            metadataBytes = metadata.admit(state, command);
+        } catch (BrokerException e) {
+            memory.release(bytes);
+            return CompletableFuture.failedFuture(e);
+        }
+        // Complete a separate future. A dependent future would wrap failures in a CompletionException, which the
+        // journal's callers do not expect.
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        var unused = journal.submit(command).whenComplete((result, failure) -> {
+            memory.release(bytes);
+            if (metadataBytes > 0) {
+                metadata.answered(metadataBytes, failure == null);
+            }
+            if (failure == null) {
+                answer.complete(result);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
+        return answer;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> view(Function<LogPosition, T> view) {
+        return journal.view(view);
+    }
+
+    @Override
+    public void release(LogPosition through) {
+        journal.release(through);
+    }
+
+    @Override
+    public long bytesWritten() {
+        return journal.bytesWritten();
+    }
+
+    @Override
+    public void poison(IOException cause) {
+        journal.poison(cause);
+    }
+
+    @Override
+    public boolean isHealthy() {
+        return journal.isHealthy();
+    }
+
+    @Override
+    public void drain() {
+        journal.drain();
+    }
+
+    @Override
+    public void close() throws IOException {
+        journal.close();
+    }
+}

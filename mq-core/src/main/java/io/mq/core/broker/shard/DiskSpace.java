@@ -1,0 +1,122 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.storage.DataDirectory;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tracks whether the disk has space for more messages. Publishing stops before the disk is completely full, so that
+ * offset commits, checkpoints and retention keep working. It resumes automatically when space is freed. Thread-safe.
+ */
+public final class DiskSpace {
+
+    private static final Logger LOG = System.getLogger(DiskSpace.class.getName());
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** The disk space needed for a checkpoint's transaction and the database's log files. */
+    private static final long CHECKPOINT_BYTES = 32 << 20;
+
+    private final DataDirectory directory;
+    private final long freeBytesMin;
+
+    /** Returns true if applied messages are already waiting in memory because the disk is full. */
+    private final BooleanSupplier isStorageStalled;
+
+    /** A message is written at most twice: to the journal and to its segment. */
+    private static final int COPIES = 2;
+
+    /** The number of bytes accepted for writing since the last {@link #refresh}. */
+    private final AtomicLong taken = new AtomicLong();
+
+    /**
+     * The number of bytes accepted between the last two refreshes. They still count against the free space, because
+     * some may not have been written when the last refresh measured it.
+     */
+    private volatile long takenBefore;
+
+    private volatile boolean isLow;
+    private volatile long usableBytes = Long.MAX_VALUE;
+
+    public DiskSpace(DataDirectory directory, long freeBytesMin, BooleanSupplier isStorageStalled) {
+        this.directory = directory;
+        this.freeBytesMin = freeBytesMin;
+        this.isStorageStalled = isStorageStalled;
+    }
+
+    /** Measures the free disk space. Must be called several times per second. */
+    public void refresh() throws IOException {
+        takenBefore = taken.getAndSet(0);
+        usableBytes = directory.usableBytes();
+        boolean isLowNow = usableBytes < freeBytesMin;
+        if (isLowNow != isLow) {
+            isLow = isLowNow;
+            LOG.log(
+                    isLowNow ? Level.WARNING : Level.INFO,
+                    isLowNow
+                            ? "Only {0} bytes are free on the disk of {1}: publishing is refused until {2} bytes are free"
+                            : "{0} bytes are free again on the disk of {1}: publishing resumes",
+                    usableBytes,
+                    directory.root(),
+                    freeBytesMin);
+        }
+    }
+
+    public boolean isFull() {
+        return isLow || isStorageStalled.getAsBoolean() || isRunningLow();
+    }
+
+    /**
+     * Estimates whether recent writes have pushed the free space below the minimum. A fast producer can fill a small
+     * disk between two refreshes.
+     */
+    private boolean isRunningLow() {
+        return freeBytesMin > 0 && usableBytes - COPIES * (taken.get() + takenBefore) < freeBytesMin;
+    }
+
+    /** Records that the given number of bytes is about to be written. */
+    public void take(int bytes) {
+        taken.addAndGet(bytes);
+    }
+
+    /** Returns the free disk space in bytes, as of the last refresh. */
+    public long usableBytes() {
+        return usableBytes;
+    }
+
+    /** @throws BrokerException {@link Reason#DISK_FULL} if the disk has no space for new messages */
+    public void requireRoom() {
+        if (isFull()) {
+            throw full();
+        }
+    }
+
+    /**
+     * Checks for space for a write that lets retention free more space. Such a write may go below the configured
+     * minimum of free space.
+     *
+     * @throws BrokerException {@link Reason#DISK_FULL} if the write would leave too little space for the checkpoint
+     *     that deletes the old files
+     */
+    public void requireReserve(int bytes) {
+        long left = usableBytes - COPIES * (taken.get() + takenBefore + bytes);
+        if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
+            throw full();
+        }
+    }
+
+    private BrokerException full() {
+        return BrokerException.of(
+                        Reason.DISK_FULL,
+                        "the broker's disk has %d bytes free and reserves %d; consume messages so that retention can free space, delete topics, or add space"
+                                .formatted(usableBytes, freeBytesMin),
+                        Map.of("usable_bytes", Long.toString(usableBytes)))
+                .retryAfter(RETRY);
+    }
+}

@@ -1,0 +1,101 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.RaiseLevelCommand;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Raises the feature level of the shards that this node leads, once all nodes have supported the newest level for the
+ * upgrade delay. Until then, all data stays readable by the previous version, so any node can be rolled back.
+ */
+public final class FeatureLevelUpgrader {
+
+    private static final Logger LOG = System.getLogger(FeatureLevelUpgrader.class.getName());
+
+    private final Shards shards;
+    private final IntPredicate isKnownToAll;
+    private final Duration delay;
+    private final int requiredLevel;
+    private final LongSupplier nanoClock;
+
+    /** For each shard that this node leads, the time since which all nodes have supported the newest level. */
+    private final Map<Integer, Long> knownSince = new HashMap<>();
+
+    /**
+     * @param isKnownToAll tests whether every node with a replica is reachable and supports a level
+     * @param delay how long all nodes must support a level before it is raised; ignored while no data is stored
+     * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
+     */
+    public FeatureLevelUpgrader(Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
+        this.shards = shards;
+        this.isKnownToAll = isKnownToAll;
+        this.delay = delay;
+        this.requiredLevel = requiredLevel;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Raises the level of each shard that is due. Must be called periodically, by one thread at a time. */
+    public void step() {
+        for (Shard shard : shards.all()) {
+            boolean isDue = shard.state().level().level() < FeatureLevels.NEWEST
+                    && shard.leadership().isLeading()
+                    && isKnownToAll.test(FeatureLevels.NEWEST);
+            if (!isDue) {
+                knownSince.remove(shard.number());
+                continue;
+            }
+            long now = nanoClock.getAsLong();
+            long since = knownSince.computeIfAbsent(shard.number(), number -> now);
+            if (now - since >= delay.toNanos()
+                    || !shard.hasLevel(requiredLevel)
+                    || shards.catalog().state().isNew()
+                    || shards.catalog().hasLevel(FeatureLevels.NEWEST)) {
+                knownSince.remove(shard.number());
+                var unused = raise(shard).exceptionally(e -> {
+                    LOG.log(Level.DEBUG, "Raising the feature level failed and will be retried: {0}", e.toString());
+                    return null;
+                });
+            }
+        }
+    }
+
+    /**
+     * Raises the level immediately if the cluster has no data yet. Otherwise a new cluster that gets its first topic
+     * before the first {@link #step} would wait for the full upgrade delay. The future never fails.
+     */
+    public CompletableFuture<Void> raiseIfNew() {
+        Shard catalog = shards.catalog();
+        boolean isDue = catalog.state().isNew()
+                && !shards.haveLevel(FeatureLevels.NEWEST)
+                && catalog.leadership().isLeading()
+                && isKnownToAll.test(FeatureLevels.NEWEST);
+        return CompletableFuture.allOf(shards.all().stream()
+                        .filter(shard -> isDue && !shard.hasLevel(FeatureLevels.NEWEST))
+                        .map(FeatureLevelUpgrader::raise)
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null);
+    }
+
+    /** Raises the level immediately. Only for a node that is not in a cluster. */
+    public CompletableFuture<Integer> raise() {
+        return raise(shards.catalog());
+    }
+
+    private static CompletableFuture<Integer> raise(Shard shard) {
+        return shard.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).thenApply(level -> {
+            LOG.log(
+                    Level.INFO,
+                    "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
+                    shard.number(),
+                    level);
+            return level;
+        });
+    }
+}

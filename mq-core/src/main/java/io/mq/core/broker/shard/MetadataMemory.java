@@ -1,0 +1,197 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.command.AlterTopicCommand;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.SeekCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateView;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Keeps topics, groups, offsets, producers and access entries within the memory share for metadata. The limits on their
+ * counts are not sufficient, because the counts multiply: for example, each group can have an offset in each partition.
+ *
+ * <p>Commands are checked only before they are journaled, so a node can always load its stored state, even if that
+ * exceeds the share. Sizes are estimates from heap measurements. Thread-safe.
+ */
+public final class MetadataMemory {
+
+    private static final int TOPIC_BYTES = 1500;
+    private static final int PARTITION_BYTES = 1600;
+    private static final int GROUP_SETTINGS_BYTES = 600;
+
+    /** The heap usage per character of a filter, which is kept both as text and as a parsed expression. */
+    private static final int FILTER_CHAR_BYTES = 20;
+
+    private static final int PRODUCER_BYTES = 200;
+    private static final int PRODUCER_PARTITION_BYTES = 400;
+
+    /**
+     * A command that adds more than this triggers a new measurement first, because the last measurement may predate
+     * this node's leadership.
+     */
+    private static final int UNMEASURED_BYTES_MAX = 16 << 10;
+
+    private final MemoryAccount account;
+
+    /**
+     * The bytes charged for stored metadata. The rest of the account is reserved by commands in flight, so that
+     * concurrent commands cannot exceed the limit together.
+     */
+    private final AtomicLong storedBytes = new AtomicLong();
+
+    private final List<ShardState> shards;
+    private final StateView state;
+
+    public MetadataMemory(List<ShardState> shards, MemoryAccount account) {
+        this.shards = shards;
+        this.state = new StateView(shards);
+        this.account = account;
+        measure();
+    }
+
+    /**
+     * Recomputes the size of the stored metadata, to account for deletions and for changes made through other nodes.
+     * Must be called regularly.
+     */
+    public synchronized void measure() {
+        // Read the counter before measuring. A command that completes during the measurement is then briefly counted
+        // twice instead of being missed.
+        long before = storedBytes.get();
+        long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
+        for (ShardState shard : shards) {
+            bytes += shard.offsets().heapBytes()
+                    + shard.access().policy().heapBytes()
+                    + (long) shard.producers().size() * PRODUCER_BYTES
+                    + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
+        }
+        bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
+        storedBytes.addAndGet(bytes - before);
+        account.release(before - bytes);
+    }
+
+    public boolean isNearlyFull() {
+        return account.used() > nearlyAll();
+    }
+
+    private long nearlyAll() {
+        return account.limit() / 8 * 7;
+    }
+
+    /**
+     * Reserves memory for the metadata that a command will add to a shard. The caller must call {@link #answered} when
+     * the command completes.
+     *
+     * @return the bytes reserved; 0 for a command that adds nothing, which is always admitted
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the share is exhausted
+     */
+    long admit(ShardState shard, Command<?> command) {
+        long producerBytes = producerGrowth(shard, command);
+        if (producerBytes > 0) {
+            // An operator cannot delete producers to free memory, so they must not fill the whole share.
+            return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
+        }
+        if (command instanceof PutAccessEntryCommand put) {
+            long bytes = put.heapGrowth(shard.access().policy());
+            // Any user can create tokens, so tokens must leave memory for an administrator's rules.
+            long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
+            return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
+        }
+        long bytes = growth(shard, command);
+        return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
+    }
+
+    void answered(long bytes, boolean isStored) {
+        if (isStored) {
+            storedBytes.addAndGet(bytes);
+        } else {
+            account.release(bytes);
+        }
+    }
+
+    private long acquire(long bytes, long limit, String advice) {
+        if (bytes <= Math.min(limit, UNMEASURED_BYTES_MAX) && account.tryAcquire(bytes, limit)) {
+            return bytes;
+        }
+        measure();
+        if (bytes <= limit && account.tryAcquire(bytes, limit)) {
+            return bytes;
+        }
+        throw account.refusal(Reason.LIMIT_REACHED, advice);
+    }
+
+    private static long producerGrowth(ShardState shard, Command<?> command) {
+        if (command instanceof AppendCommand append) {
+            long producer = append.batch().producerId();
+            return producer == 0 || shard.producers().hasSequences(producer, append.partition())
+                    ? 0
+                    : PRODUCER_PARTITION_BYTES;
+        }
+        return command instanceof OpenProducerCommand open
+                        && shard.producers().find(open.producerId()).isEmpty()
+                ? PRODUCER_BYTES
+                : 0;
+    }
+
+    private long growth(ShardState shard, Command<?> command) {
+        if (command instanceof CommitOffsetCommand commit) {
+            return offsetGrowth(shard, commit.group(), commit.partition(), commit.metadata());
+        }
+        if (command instanceof SeekCommand seek) {
+            return seek.targets().stream()
+                    .mapToLong(target -> offsetGrowth(shard, seek.group(), target.partition(), ""))
+                    .sum();
+        }
+        if (command instanceof ConfigureGroupCommand group) {
+            return bytes(group.settings())
+                    - group.expected().map(MetadataMemory::bytes).orElse(0L);
+        }
+        if (command instanceof CreateTopicCommand create
+                && state.topic(create.name()).isEmpty()) {
+            return TOPIC_BYTES + (long) create.partitions() * PARTITION_BYTES;
+        }
+        if (command instanceof AlterTopicCommand alter) {
+            return state.topic(alter.topicId())
+                    .filter(topic -> alter.partitions() > topic.partitions())
+                    .map(topic -> (alter.partitions() - topic.partitions()) * bytesOfNewPartition(topic))
+                    .orElse(0L);
+        }
+        return 0;
+    }
+
+    private static long offsetGrowth(ShardState shard, String group, PartitionId partition, String metadata) {
+        return GroupOffsets.heapBytes(group, metadata)
+                - shard.offsets()
+                        .find(group, partition)
+                        .map(present -> GroupOffsets.heapBytes(group, present.metadata()))
+                        .orElse(0L);
+    }
+
+    /** Returns the memory needed for a new partition, including an offset for every group that reads the topic. */
+    private long bytesOfNewPartition(Topic topic) {
+        return PARTITION_BYTES
+                + state.groups().stream()
+                        .filter(group -> state.offset(group, topic.partition(0)).isPresent())
+                        .mapToLong(group -> GroupOffsets.heapBytes(group, ""))
+                        .sum();
+    }
+
+    private static long bytes(GroupSettings settings) {
+        return GROUP_SETTINGS_BYTES + (long) settings.filter().length() * FILTER_CHAR_BYTES;
+    }
+}

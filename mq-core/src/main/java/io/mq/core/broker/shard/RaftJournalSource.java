@@ -1,0 +1,47 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.command.LogPosition;
+import io.mq.core.command.StateMachine;
+import io.mq.core.journal.Journal;
+import io.mq.core.journal.JournalListener;
+import io.mq.core.journal.RaftJournal;
+import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.journal.RaftLog;
+import java.io.IOException;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
+
+/**
+ * The journal source for a cluster node. Only the Raft group can determine which commands after the checkpoint are
+ * committed, so they are applied after the journal opens and not during the replay.
+ *
+ * @param logBehind returns the opener for a Raft log that continues after the given checkpoint
+ * @param threads creates the journal's thread
+ */
+public record RaftJournalSource(
+        RaftJournalConfig config,
+        JournalListener listener,
+        Function<LogPosition, RaftLog.Opener> logBehind,
+        ThreadFactory threads)
+        implements JournalSource {
+
+    @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return false;
+    }
+
+    @Override
+    public Replayed replay(LogPosition checkpoint, StateMachine state) {
+        return new Replayed(checkpoint, 0, 0);
+    }
+
+    @Override
+    public Journal open(LogPosition applied, StateMachine state) throws IOException {
+        return RaftJournal.open(config, applied, state, listener, logBehind.apply(applied), threads);
+    }
+}

@@ -1,0 +1,214 @@
+package io.mq.core.broker.shard;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.backlog.Footprint;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.Command;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LogPosition;
+import io.mq.core.command.SettleCommand;
+import io.mq.core.command.StateMachine;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.memory.MemoryLimits;
+import io.mq.core.state.Backlogs;
+import io.mq.core.state.ShardState;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Aborts startup with a clear error if the queue state does not fit into the heap, before an {@link OutOfMemoryError}
+ * terminates the JVM. Such a state can come from version 0.3.0 or from a run with a larger heap.
+ *
+ * <p>Used by the single thread that recovers the shards in sequence. Each state machine returned by {@link #guard} is
+ * used by its shard's journal thread.
+ */
+public final class RecoveryMemory {
+
+    /** The heap reserved for the idle server and for the batches held during a replay. */
+    private static final long RESERVED_BYTES = MemoryLimits.RESERVED_BYTES + (16 << 20);
+
+    private static final long MIB = 1 << 20;
+
+    /**
+     * Extra heap included in the recommended {@code -Xmx}, so that the node can also serve the workers that drain its
+     * queues.
+     */
+    private static final long WORKING_BYTES = 64 * MIB;
+
+    private final long heapBytes;
+    private final long allowedBytes;
+
+    /** The heap used by the queue state of the shards recovered so far. */
+    private long recoveredBytes;
+
+    private final List<ShardState> guarded = new CopyOnWriteArrayList<>();
+
+    public RecoveryMemory(long heapBytes) {
+        this.heapBytes = heapBytes;
+        // Always allow a quarter of the heap, so that a small state is accepted even if the heap is smaller than the
+        // reserve.
+        this.allowedBytes = Math.max(heapBytes - RESERVED_BYTES, heapBytes / 4);
+    }
+
+    private static long bytesOf(Footprint footprint) {
+        return footprint.used() + footprint.checkpoint();
+    }
+
+    /**
+     * Checks that a checkpoint's queue state fits into the heap, by scanning it page by page without loading it.
+     *
+     * @throws StartupException {@link StartupFailure#HEAP_TOO_SMALL}
+     */
+    void requireRoomFor(CheckpointStore store) throws IOException {
+        long[] bytes = {recoveredBytes};
+        store.scan(Backlogs.PAGES, (key, page) -> bytes[0] += bytesOf(Footprint.ofPage(key.number(), page)));
+        if (bytes[0] > allowedBytes) {
+            throw tooSmall(bytes[0]);
+        }
+    }
+
+    /** @throws StartupException {@link StartupFailure#HEAP_TOO_SMALL} */
+    JournalSource.Replayed replay(JournalSource journals, LogPosition checkpoint, ShardState state) throws IOException {
+        Watched watched = new Watched(state);
+        JournalSource.Replayed replayed = journals.replay(checkpoint, watched);
+        if (watched.hasStopped) {
+            throw tooSmall(watched.bytesMax);
+        }
+        recoveredBytes = watched.measure();
+        return replayed;
+    }
+
+    /**
+     * Wraps a state machine with a heap check, for a Raft log. Raft entries are applied after startup and may come from
+     * a leader with a larger heap. Before the heap runs out, the shard's journal fails and logs
+     * {@link StartupFailure#HEAP_TOO_SMALL}.
+     */
+    StateMachine guard(ShardState state) {
+        guarded.add(state);
+        return new Guarded(state);
+    }
+
+    private static long growthMax(Command<?> command) {
+        if (command instanceof LeaseCommand lease) {
+            return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
+        }
+        return command instanceof SettleCommand settle
+                ? settle.settlements().stream()
+                        .filter(settlement -> !settlement.reason().isEmpty())
+                        .mapToLong(settlement -> bytesOf(Footprint.ofReason(settlement.reason())))
+                        .sum()
+                : 0;
+    }
+
+    private StartupException tooSmall(long stateBytes) {
+        return new StartupException(
+                StartupFailure.HEAP_TOO_SMALL,
+                ("the stored state of queue groups needs up to %d MiB, and a heap of %d MiB has room for %d; nothing is lost: start"
+                                + " Java with -Xmx%dm until workers have settled those messages")
+                        .formatted(
+                                stateBytes / MIB + 1,
+                                heapBytes / MIB,
+                                allowedBytes / MIB,
+                                MemoryLimits.xmx(RESERVED_BYTES + WORKING_BYTES + stateBytes)));
+    }
+
+    /**
+     * Applies commands until the state is too large for the heap. After that it only estimates the memory needed by the
+     * remaining commands, for the error message.
+     */
+    private final class Watched implements StateMachine {
+        private final ShardState state;
+
+        /** An upper bound on the state's size: the last measurement plus the maximum growth from later commands. */
+        private long bytesMax;
+
+        private long measuredBytes;
+        private boolean hasStopped;
+
+        Watched(ShardState state) {
+            this.state = state;
+            this.measuredBytes = measure();
+            this.bytesMax = measuredBytes;
+        }
+
+        long measure() {
+            return recoveredBytes + bytesOf(state.backlogs().footprint());
+        }
+
+        @Override
+        public <R> R apply(long index, Command<R> command) {
+            if (!hasStopped && bytesMax > Math.max(allowedBytes, measuredBytes + allowedBytes / 64)) {
+                measuredBytes = measure();
+                bytesMax = measuredBytes;
+                hasStopped = measuredBytes > allowedBytes;
+            }
+            bytesMax += growthMax(command);
+            return hasStopped ? null : state.apply(index, command);
+        }
+
+        @Override
+        public int featureLevel() {
+            return state.featureLevel();
+        }
+
+        @Override
+        public boolean reveal() {
+            return state.reveal();
+        }
+    }
+
+    private final class Guarded implements StateMachine {
+
+        private final ShardState state;
+
+        /** The number of bytes by which this shard's state may grow before all shards are measured again. */
+        private long headroomBytes;
+
+        Guarded(ShardState state) {
+            this.state = state;
+        }
+
+        @Override
+        public <R> R apply(long index, Command<R> command) {
+            headroomBytes -= growthMax(command);
+            if (headroomBytes < 0) {
+                measure();
+            }
+            return state.apply(index, command);
+        }
+
+        private void measure() {
+            long bytes = guarded.stream()
+                    .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
+                    .sum();
+            if (bytes > allowedBytes) {
+                // The size of the remaining log is unknown, so base the recommended heap on twice the current state.
+                throw tooSmall(2 * bytes);
+            }
+            headroomBytes = Math.max((allowedBytes - bytes) / guarded.size(), allowedBytes / 64);
+        }
+
+        @Override
+        public int featureLevel() {
+            return state.featureLevel();
+        }
+
+        @Override
+        public void entryApplied(long index, int crc) {
+            state.entryApplied(index, crc);
+        }
+
+        @Override
+        public boolean reveal() {
+            return state.reveal();
+        }
+
+        @Override
+        public Set<RecordBatch> forceIntoSegments(int bytesMin) {
+            return state.forceIntoSegments(bytesMin);
+        }
+    }
+}

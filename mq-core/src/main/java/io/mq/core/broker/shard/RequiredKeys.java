@@ -1,0 +1,28 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.error.StartupException;
+import io.mq.core.encryption.Keyring;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.TopicKeys;
+
+/** Checks that the node has the master keys for all its stored data, before recovery modifies any of it. */
+record RequiredKeys(Keyring keyring) {
+
+    /** @throws StartupException if the checkpoint needs a master key that this node lacks */
+    void check(StateImage checkpoint) {
+        TopicKeys.masterKeyId(checkpoint).ifPresent(keyring::require);
+        checkpoint.rows(TopicKeys.KEYS).values().forEach(key -> keyring.require(key.masterKeyId()));
+    }
+
+    /** @throws StartupException if the journaled command needs a master key that this node lacks */
+    void check(Command<?> command) {
+        if (command instanceof UseMasterKeyCommand use) {
+            keyring.require(use.masterKeyId());
+        } else if (command instanceof AddTopicKeyCommand add) {
+            keyring.require(add.key().masterKeyId());
+        }
+    }
+}

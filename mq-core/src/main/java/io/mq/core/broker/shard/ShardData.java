@@ -1,0 +1,221 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.checkpoint.Checkpointer;
+import io.mq.core.checkpoint.IncomingSnapshot;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFullException;
+import io.mq.core.journal.Journal;
+import io.mq.core.journal.JournalInspection;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.encryption.Keyring;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StateListener;
+import io.mq.core.storage.LogStorage;
+import io.mq.core.storage.ShardDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The persistent part of a shard: its state, journal and checkpoints.
+ *
+ * <p>Opening a shard recovers it: it loads the last checkpoint, replays the journal, truncates the logs to match, and
+ * takes a new checkpoint. That checkpoint ensures that no later acknowledgement depends on files that the previous
+ * process did not fsync.
+ */
+public final class ShardData implements Closeable {
+
+    private static final Logger LOG = System.getLogger(ShardData.class.getName());
+
+    private final ShardState state;
+    private final Journal journal;
+    private final Checkpointer checkpointer;
+    private final CheckpointStore store;
+    private final LogStorage storage;
+    private final RecoverySummary recovery;
+    private final Keyring keyring;
+
+    /**
+     * A shard's dependencies on its environment.
+     *
+     * @param threads creates the journal's writer thread, which must never be interrupted
+     * @param housekeeping preallocates and recycles journal files
+     * @param keyring holds the master keys configured on this node
+     */
+    public record Platform(
+            Disk disk,
+            ThreadFactory threads,
+            Executor housekeeping,
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            Keyring keyring) {}
+
+    private ShardData(
+            ShardState state,
+            Journal journal,
+            Checkpointer checkpointer,
+            CheckpointStore store,
+            LogStorage storage,
+            RecoverySummary recovery,
+            Keyring keyring) {
+        this.state = state;
+        this.journal = journal;
+        this.checkpointer = checkpointer;
+        this.store = store;
+        this.storage = storage;
+        this.recovery = recovery;
+        this.keyring = keyring;
+    }
+
+    /**
+     * Recovers a shard and starts its journal. The caller must close the data directory, and must also close the store
+     * if this method fails.
+     *
+     * @param listenerOf creates the listener for state changes after the recovery
+     * @throws StartupException if the shard cannot be recovered; the message gives the cause
+     */
+    public static ShardData open(
+            ShardDataConfig config,
+            Platform platform,
+            ShardDirectory directory,
+            CheckpointStore store,
+            JournalSource journals,
+            RecoveryMemory memory,
+            Function<ShardState, StateListener> listenerOf) {
+        LogStorage storage = LogStorage.on(platform.disk(), config.openFilesMax(), config.tailBytesMax());
+        try {
+            return recover(platform, directory, store, storage, journals, memory, listenerOf);
+        } catch (CorruptFileException e) {
+            throw new StartupException(StartupFailure.CORRUPT_DATA, "stored data is damaged: " + e.getMessage(), e);
+        } catch (DiskFullException e) {
+            throw diskFull(directory, e);
+        } catch (IOException | UncheckedIOException e) {
+            throw new StartupException(
+                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    "cannot recover from the data directory %s: %s".formatted(directory.root(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private static ShardData recover(
+            Platform platform,
+            ShardDirectory directory,
+            CheckpointStore store,
+            LogStorage storage,
+            JournalSource journals,
+            RecoveryMemory memory,
+            Function<ShardState, StateListener> listenerOf)
+            throws IOException {
+        long startNanos = platform.nanoClock().getAsLong();
+        IncomingSnapshot.finish(directory, store);
+        memory.requireRoomFor(store);
+        StateImage image = store.load();
+        RequiredKeys keys = new RequiredKeys(platform.keyring());
+        keys.check(image);
+        ShardConsistency consistency = new ShardConsistency(directory, journals.isLocal());
+        consistency.requireCheckpointAndJournal(
+                store.exists() ? Optional.of(image.applied()) : Optional.empty(), keys::check);
+        ShardState state = ShardState.restore(image, directory, storage);
+        JournalSource.Replayed replay = memory.replay(journals, image.applied(), state);
+        consistency.requireKnownLogs(state);
+        long cutBytes = state.completeRecovery();
+        if (cutBytes > 0 && journals.isLocal()) {
+            LOG.log(
+                    Level.WARNING,
+                    "Truncated {0} bytes from the ends of logs in {1}: the node stopped before it journaled them",
+                    cutBytes,
+                    directory.topics());
+        }
+        if (!journals.isShared() && replay.applied().equals(LogPosition.START)) {
+            state.beginWithNewestLevel();
+        }
+        Checkpointer checkpointer = new Checkpointer(state, store, directory, platform.nanoClock());
+        if (!checkpointer.checkpointAfterReplay(replay.applied())) {
+            throw diskFull(directory, null);
+        }
+        state.setListener(listenerOf.apply(state));
+        long journalFile = JournalInspection.newestFile(directory.disk(), directory.journal()) + 1;
+        Journal journal = journals.open(replay.applied(), journals.isLocal() ? state : memory.guard(state));
+        if (!journals.isShared()) {
+            directory.lastStart().advanceTo(journalFile);
+        }
+        RecoverySummary recovery = new RecoverySummary(
+                replay.commands(), replay.bytes(), platform.nanoClock().getAsLong() - startNanos);
+        return new ShardData(state, journal, checkpointer, store, storage, recovery, platform.keyring());
+    }
+
+    private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
+        return new StartupException(
+                StartupFailure.DISK_FULL,
+                "the disk of %s is too full to replay the journal; free some space and start again"
+                        .formatted(directory.root()),
+                cause);
+    }
+
+    public ShardState state() {
+        return state;
+    }
+
+    public Journal journal() {
+        return journal;
+    }
+
+    public Checkpointer checkpointer() {
+        return checkpointer;
+    }
+
+    public RecoverySummary recovery() {
+        return recovery;
+    }
+
+    /**
+     * Returns whether the Raft log may store payloads in separate, recycled files. This is not allowed while a rollback
+     * to a version that cannot read those files is possible. It is also not allowed while encryption is pending,
+     * because plaintext would remain in the files. Thread-safe.
+     */
+    public boolean mayKeepPayloadsApart() {
+        boolean isEncryptionAhead =
+                keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
+        return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionAhead;
+    }
+
+    /** Takes a checkpoint. Returns false if the disk is full. */
+    public boolean checkpoint() throws IOException {
+        return checkpointer.checkpoint(journal);
+    }
+
+    /**
+     * Replaces the shard's state and files with a snapshot from another node. See {@link Checkpointer#install}.
+     *
+     * @return the log position that the shard's state has reached afterwards
+     */
+    public LogPosition install(IncomingSnapshot snapshot, RaftLog.Replica replica) throws IOException {
+        return checkpointer.install(snapshot, journal, replica);
+    }
+
+    /**
+     * Completes the submitted commands and closes all files. Takes no checkpoint, so callers that want a fast restart
+     * should take one first.
+     */
+    @Override
+    public void close() throws IOException {
+        journal.close();
+        store.close();
+        storage.files().close();
+    }
+}

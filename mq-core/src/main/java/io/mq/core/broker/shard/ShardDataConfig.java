@@ -1,0 +1,40 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.config.StorageSettings;
+import io.mq.core.journal.JournalConfig;
+import io.mq.core.memory.MemoryLimits;
+import io.mq.core.memory.Share;
+
+/** The size limits for a shard's journal, open files and tail cache. */
+public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
+
+    /**
+     * The maximum size of a group commit. Larger groups do not increase throughput, and add latency for the next group.
+     */
+    private static final int GROUP_COMMIT_BYTES_MAX = 4 << 20;
+
+    /**
+     * Appends of at least this size are written only to their segment, and the journal just references them. At this
+     * size an extra fsync costs less than writing the data twice.
+     */
+    private static final int PLACED_BYTES_MIN = 256 << 10;
+
+    /** The minimum number of open files per shard. A log writes to one file while consumers read from others. */
+    private static final int OPEN_FILES_MIN = 8;
+
+    /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
+    public ShardDataConfig share(int shards) {
+        return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / shards), tailBytesMax / shards);
+    }
+
+    public static ShardDataConfig from(Configuration configuration, MemoryLimits memory) {
+        int fileBytes = Math.toIntExact(configuration.get(StorageSettings.JOURNAL_FILE_BYTES));
+        int groupCommitBytes = Math.min(GROUP_COMMIT_BYTES_MAX, fileBytes / 4);
+        int queueBytes = (int) Math.min(Integer.MAX_VALUE, memory.of(Share.JOURNAL));
+        return new ShardDataConfig(
+                new JournalConfig(fileBytes, groupCommitBytes, Math.max(groupCommitBytes, queueBytes), PLACED_BYTES_MIN),
+                configuration.get(StorageSettings.OPEN_FILES_MAX),
+                memory.of(Share.TAIL_CACHE));
+    }
+}

@@ -1,0 +1,134 @@
+package io.mq.core.broker.shard;
+
+import io.mq.batch.Partitioner;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.message.Topic;
+import io.mq.core.state.StateView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * All shards of a node, with a combined view of their state. A node that is not in a cluster has one shard.
+ *
+ * <p>Thread-safe.
+ */
+public final class Shards {
+
+    private final List<Shard> all;
+    private final StateView state;
+    private final boolean hasOthers;
+
+    /**
+     * Stays true once set, because a shard's feature level is temporarily reset while the shard installs a snapshot.
+     */
+    private volatile boolean spreadsReaders;
+
+    /** @param hasOthers whether the shards are replicated to other nodes */
+    public Shards(List<Shard> all, boolean hasOthers) {
+        this.all = List.copyOf(all);
+        this.state = new StateView(all.stream().map(Shard::state).toList());
+        this.hasOthers = hasOthers;
+    }
+
+    public List<Shard> all() {
+        return all;
+    }
+
+    public int count() {
+        return all.size();
+    }
+
+    /** Returns shard 0, which holds the catalog. */
+    public Shard catalog() {
+        return all.get(0);
+    }
+
+    /** Returns all shards except the catalog shard. Catalog changes must be propagated to them. */
+    public List<Shard> others() {
+        return all.subList(1, all.size());
+    }
+
+    /** Returns the shard that holds a partition. */
+    public Shard of(Topic topic, int partition) {
+        return all.get(topic.shardOf(partition));
+    }
+
+    /**
+     * Returns the shard whose leader is the coordinator for a group name, or for a topic name if the consumer has no
+     * group. Clients compute the same mapping, as specified in proto/mq_admin.proto.
+     */
+    public Shard coordinatorShard(String name) {
+        return spreadsReaders() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
+    }
+
+    /**
+     * Returns whether group coordinators are spread over all shard leaders. If false, the catalog's leader coordinates
+     * all groups, as older versions of mq expect.
+     */
+    public boolean spreadsReaders() {
+        if (!spreadsReaders && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
+            spreadsReaders = true;
+        }
+        return spreadsReaders;
+    }
+
+    public boolean haveLevel(int level) {
+        return all.stream().allMatch(shard -> shard.hasLevel(level));
+    }
+
+    public StateView state() {
+        return state;
+    }
+
+    /**
+     * Returns a future that completes when this node has applied every command committed before this call. The future
+     * fails if a shard cannot commit.
+     */
+    public CompletableFuture<Void> caughtUp() {
+        return caughtUp(all);
+    }
+
+    /** Like {@link #caughtUp()}, for the shard that holds a partition. */
+    public CompletableFuture<Void> caughtUp(Topic topic, int partition) {
+        return caughtUp(List.of(of(topic, partition)));
+    }
+
+    /** Like {@link #caughtUp()}, for the given shards only. */
+    public CompletableFuture<Void> caughtUp(Collection<Shard> some) {
+        return hasOthers ? passBarriers(some) : CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Returns a future that completes when every command that this node has submitted so far is applied. Unlike
+     * {@link #caughtUp()}, it also waits on a single node. The future fails if a shard cannot commit.
+     */
+    public CompletableFuture<Void> passBarriers() {
+        return passBarriers(all);
+    }
+
+    private static CompletableFuture<Void> passBarriers(Collection<Shard> some) {
+        return CompletableFuture.allOf(
+                some.stream().map(shard -> shard.barriers().pass()).toArray(CompletableFuture[]::new));
+    }
+
+    /**
+     * Runs an action on a topic. With several shards, catches up first if the topic is unknown, because it may just
+     * have been created through another node.
+     */
+    public <T> CompletableFuture<T> withTopic(String name, Function<Topic, CompletableFuture<T>> action) {
+        return withPartition(name, 0, action);
+    }
+
+    /**
+     * Like {@link #withTopic}, but also catches up if the partition is unknown, because it may just have been added.
+     */
+    public <T> CompletableFuture<T> withPartition(String name, int partition, Function<Topic, CompletableFuture<T>> action) {
+        Optional<Topic> known = state.topic(name).filter(topic -> partition < topic.partitions());
+        return known.isPresent() || all.size() == 1
+                ? action.apply(known.orElseGet(() -> state.requireTopic(name)))
+                : caughtUp().thenCompose(done -> action.apply(state.requireTopic(name)));
+    }
+}

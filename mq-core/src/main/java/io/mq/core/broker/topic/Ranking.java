@@ -1,0 +1,46 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.message.Bounds;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The sort order of a listing: by a numeric value, with ties broken by name. A page token holds the value and name of
+ * the page's last item, so an item can be skipped or repeated only if its value changes between pages.
+ *
+ * @param figure returns the value to sort by; empty to sort by name, in which case the token is just the name
+ */
+public record Ranking<T>(Function<T, String> nameOf, Optional<ToDoubleFunction<T>> figure, boolean isDescending) {
+    /** Separates the value from the name in a page token. Names cannot contain this character. */
+    private static final char SEPARATOR = '~';
+
+    record Rank(double figure, String name) {}
+
+    Rank rankOf(T item) {
+        return new Rank(figure.isPresent() ? figure.get().applyAsDouble(item) : 0, nameOf.apply(item));
+    }
+
+    Comparator<Rank> order() {
+        Comparator<Rank> first =
+                figure.isPresent() ? Comparator.comparingDouble(Rank::figure) : Comparator.comparing(Rank::name);
+        return (isDescending ? first.reversed() : first).thenComparing(Rank::name);
+    }
+
+    String tokenOf(Rank rank) {
+        return figure.isPresent() ? Double.toString(rank.figure) + SEPARATOR + rank.name : rank.name;
+    }
+
+    Rank parse(String token) {
+        if (figure.isEmpty()) {
+            return new Rank(0, token);
+        }
+        int end = token.indexOf(SEPARATOR);
+        try {
+            return new Rank(Double.parseDouble(token.substring(0, Math.max(0, end))), token.substring(end + 1));
+        } catch (NumberFormatException e) {
+            throw Bounds.invalid("page_token", "must be the token returned with the previous page, used with the same sort");
+        }
+    }
+}

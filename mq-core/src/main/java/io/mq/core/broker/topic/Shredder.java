@@ -1,0 +1,117 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.broker.encryption.EncryptionMaintenance;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.encryption.Keyring;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Deletes a topic and makes its copies unreadable (crypto-shredding). Logs, checkpoints and backups still contain the
+ * topic key, wrapped by the master key. The cluster therefore switches to a spare master key after the deletion, and
+ * the operator destroys the older master keys.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Shredder {
+
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    /**
+     * The maximum number of polls for the end of the key rotation. They take ten seconds, which is enough to rewrap a
+     * thousand topic keys and shorter than client timeouts.
+     */
+    private static final int LOOKS_MAX = 100;
+
+    private final Shards shards;
+    private final Topics topics;
+    private final EncryptionMaintenance encryption;
+    private final Keyring keyring;
+
+    public Shredder(Shards shards, Topics topics, EncryptionMaintenance encryption, Keyring keyring) {
+        this.shards = shards;
+        this.topics = topics;
+        this.encryption = encryption;
+        this.keyring = keyring;
+    }
+
+    /**
+     * Deletes a topic and rotates the master key. Fails with {@link Reason#MASTER_KEY_MISSING}, without deleting
+     * anything, unless all nodes use encryption and have a spare key.
+     */
+    public CompletableFuture<Shredded> shred(String name) {
+        return shards.caughtUp()
+                .thenCompose(done -> {
+                    shards.state().requireTopic("name", name);
+                    requireSpareKey();
+                    return topics.delete(name);
+                })
+                .thenCompose(deleted -> changeMasterKey(name))
+                .thenCompose(masterKeyId ->
+                        settled(LOOKS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
+    }
+
+    private long requireSpareKey() {
+        if (encryption.wantedKey().isEmpty() || !encryption.status().isComplete()) {
+            throw refused(
+                    "messages are not encrypted, so there is no key to drop; delete the topic instead, and set mq.encryption.master-key-file on all nodes to encrypt future messages");
+        }
+        List<Long> succession = keyring.succession();
+        int next = succession.indexOf(encryption.wantedKey().get()) + 1;
+        if (next == succession.size()) {
+            throw refused(
+                    "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node (in a cluster, all nodes, one at a time)");
+        }
+        long spare = succession.get(next);
+        if (!encryption.isKnownToAll(spare)) {
+            throw refused(
+                    "a node is unreachable or lacks the spare master key %s; start all nodes with the same mq.encryption.master-key-file"
+                            .formatted(Keyring.name(spare)));
+        }
+        return spare;
+    }
+
+    private static BrokerException refused(String text) {
+        return BrokerException.of(Reason.MASTER_KEY_MISSING, text);
+    }
+
+    /**
+     * Switches to the next spare master key. The key is chosen only after the topic's deletion, because a concurrent
+     * shred may have wrapped this topic's key with the previous spare.
+     */
+    private CompletableFuture<Long> changeMasterKey(String topic) {
+        return shards.caughtUp()
+                .thenApply(done -> requireSpareKey())
+                .thenCompose(spare -> EncryptionMaintenance.use(shards.catalog(), spare).thenApply(before -> spare))
+                .exceptionally(failure -> {
+                    throw BrokerException.of(
+                            Reason.OUTCOME_UNKNOWN,
+                            "topic '%s' is deleted, but the master key may not have been rotated (%s); rotate it as described in docs/how-to/encrypt-what-is-stored.md"
+                                    .formatted(topic, Failures.cause(failure).getMessage()));
+                });
+    }
+
+    /**
+     * Polls until the key rotation is complete, and yields false if the polls run out. The shard leaders continue the
+     * rotation in either case.
+     */
+    private CompletableFuture<Boolean> settled(int looks) {
+        boolean isSettled = encryption.isSettled();
+        return isSettled || looks == 0
+                ? CompletableFuture.completedFuture(isSettled)
+                : CompletableFuture.supplyAsync(() -> looks - 1, SOON).thenCompose(this::settled);
+    }
+
+    private Shredded result(String topic, long masterKeyId, boolean isComplete) {
+        List<Shredded.RetiredKey> destroy = keyring.before(masterKeyId).stream()
+                .map(given -> new Shredded.RetiredKey(Keyring.name(given.key().id()), given.line()))
+                .toList();
+        return new Shredded(topic, Keyring.name(masterKeyId), destroy, isComplete);
+    }
+}

@@ -1,0 +1,35 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.message.Topic;
+import io.mq.core.overview.Gauges;
+import java.util.List;
+
+/**
+ * A topic and the current size of its contents.
+ *
+ * @param scheduled the number of scheduled messages that are not due yet
+ */
+public record TopicDescription(Topic topic, List<PartitionDescription> partitions, long scheduled) {
+
+    /**
+     * The offset range and size of one partition.
+     *
+     * @param start the oldest retained offset
+     * @param end the offset that the next message will get
+     * @param bytes the size on disk
+     */
+    public record PartitionDescription(int partition, long start, long end, long bytes) {}
+
+    /** Returns the number of retained messages in all partitions. */
+    public long messages() {
+        return partitions.stream().mapToLong(p -> p.end() - p.start()).sum();
+    }
+
+    public long bytes() {
+        return partitions.stream().mapToLong(PartitionDescription::bytes).sum();
+    }
+
+    public Gauges.TopicReading reading() {
+        return new Gauges.TopicReading(topic, messages(), bytes(), scheduled);
+    }
+}

@@ -1,0 +1,117 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.PutTopicCommand;
+import io.mq.core.message.Topic;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Propagates topic changes from the catalog to the other shards. The node that changes the catalog also submits the
+ * change to each shard. If that fails, the shard's leader later detects the difference and repairs it.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class TopicPropagator {
+
+    private static final Logger LOG = System.getLogger(TopicPropagator.class.getName());
+
+    private final Shards shards;
+
+    public TopicPropagator(Shards shards) {
+        this.shards = shards;
+    }
+
+    /** Copies a created or altered topic to the other shards. The future completes when all of them have applied it. */
+    CompletableFuture<Void> put(Topic topic) {
+        return topic.shards() == 1
+                ? CompletableFuture.completedFuture(null)
+                : all(shards.others().stream().map(shard -> put(shard, topic)).toList());
+    }
+
+    private static CompletableFuture<Topic> put(Shard shard, Topic topic) {
+        return shard.journal().submit(new PutTopicCommand(topic, shard.hasLevel(FeatureLevels.SCALE_OUT)));
+    }
+
+    /**
+     * Removes a deleted topic from the other shards. The future completes when all of them have applied the deletion.
+     */
+    CompletableFuture<Void> delete(Topic topic) {
+        return topic.shards() == 1
+                ? CompletableFuture.completedFuture(null)
+                : all(shards.others().stream()
+                        .map(shard -> delete(shard, topic))
+                        .toList());
+    }
+
+    private static CompletableFuture<Topic> delete(Shard shard, Topic topic) {
+        return shard.journal()
+                .submit(new DeleteTopicCommand(topic.id()))
+                .whenComplete((deleted, failure) -> shard.data().checkpointer().want());
+    }
+
+    private static CompletableFuture<Void> all(List<CompletableFuture<Topic>> told) {
+        return CompletableFuture.allOf(told.toArray(CompletableFuture[]::new));
+    }
+
+    /** Applies missed topic changes to the shards that this node leads. Must be called periodically. */
+    public void reconcile() {
+        shards.others().stream().filter(shard -> shard.leadership().isLeading()).forEach(this::reconcile);
+    }
+
+    private void reconcile(Shard shard) {
+        for (Topic topic : shards.catalog().state().catalog().topics()) {
+            if (topic.shards() > 1 && differs(shard.state().catalog().find(topic.id()), topic)) {
+                log(topic, shard, put(shard, topic));
+            }
+        }
+        shard.state().catalog().topics().stream()
+                .filter(topic -> isUnknown(topic.id()))
+                .forEach(topic -> deleteWhereDeleted(shard, topic));
+    }
+
+    private boolean isUnknown(int topicId) {
+        return shards.catalog().state().catalog().find(topicId).isEmpty();
+    }
+
+    /**
+     * Deletes a topic from a shard only if the catalog records its deletion. A topic can also be missing because this
+     * node's catalog replica lags or is installing a snapshot.
+     */
+    private void deleteWhereDeleted(Shard shard, Topic topic) {
+        Shard catalog = shards.catalog();
+        log(
+                topic,
+                shard,
+                catalog.journal()
+                        .view(position -> catalog.state().hasDeleted(topic.id()))
+                        .thenCompose(isDeleted ->
+                                isDeleted ? delete(shard, topic) : CompletableFuture.completedFuture(topic)));
+    }
+
+    private static boolean differs(Optional<Topic> known, Topic topic) {
+        return known.isEmpty()
+                || known.get().partitions() < topic.partitions()
+                || !known.get().config().equals(topic.config());
+    }
+
+    private static void log(Topic topic, Shard shard, CompletableFuture<Topic> told) {
+        var unused = told.whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.log(
+                        Level.DEBUG,
+                        "Updating shard {0} with topic {1} will be retried: {2}",
+                        shard.number(),
+                        topic.name(),
+                        failure);
+            }
+        });
+    }
+}

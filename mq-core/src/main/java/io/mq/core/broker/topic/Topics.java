@@ -1,0 +1,224 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.broker.encryption.EncryptionMaintenance;
+import io.mq.core.broker.shard.FeatureLevelUpgrader;
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shards;
+
+import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
+import io.mq.core.command.AlterTopicCommand;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.CreateTopicCommand.Created;
+import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.journal.Journal;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Names;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.StateView;
+import io.mq.core.state.DelayIndex;
+import io.mq.core.storage.SegmentLog;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Creates, alters, deletes and describes topics.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Topics {
+
+    private final Shards shards;
+    private final StateView state;
+    private final Journal journal;
+    private final TopicPropagator propagator;
+    private final EncryptionMaintenance encryption;
+    private final FeatureLevelUpgrader levels;
+    private final Limits limits;
+    private final int segmentBytes;
+    private final InstantSource clock;
+
+    /**
+     * Set once during startup. It cannot be a constructor argument, because the queues that supply it are created after
+     * this object.
+     */
+    private volatile Function<Topic, CompletableFuture<Void>> beforeDeletion;
+
+    public Topics(
+            Shards shards,
+            TopicPropagator propagator,
+            EncryptionMaintenance encryption,
+            FeatureLevelUpgrader levels,
+            Limits limits,
+            int segmentBytes,
+            InstantSource clock) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.journal = shards.catalog().journal();
+        this.propagator = propagator;
+        this.encryption = encryption;
+        this.levels = levels;
+        this.limits = limits;
+        this.segmentBytes = segmentBytes;
+        this.clock = clock;
+    }
+
+    /**
+     * Creates a topic. Also succeeds if the topic already exists with the same settings.
+     *
+     * @param partitions the number of partitions; 0 means 1
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Created> create(String name, int partitions, TopicConfig config) {
+        Names.requireValid("name", name, limits.nameCharsMax());
+        int wanted = partitions == 0 ? 1 : partitions;
+        requireNotNegative(wanted);
+        requireWithinLimits(config);
+        encryption.requireNotAwaited();
+        if (state.topic(name).isEmpty()) {
+            requireRoomFor(1, wanted, wanted);
+        }
+        return levels.raiseIfNew()
+                .thenCompose(raised -> journal.submit(
+                        new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count())))
+                .thenCompose(created -> propagator.put(created.topic()).thenApply(told -> created));
+    }
+
+    /** Returns a topic's dead-letter topic, and creates it with one partition if it does not exist. */
+    public CompletableFuture<Topic> createDeadLetterTopic(Topic origin) {
+        String name = origin.name() + Names.DEAD_LETTER_SUFFIX;
+        Optional<Topic> present = state.topic(name);
+        return present.isPresent()
+                ? CompletableFuture.completedFuture(present.get())
+                : create(name, 1, TopicConfig.DEFAULTS).thenApply(Created::topic);
+    }
+
+    /**
+     * Returns a topic's dead-letter topic, created or extended to have one partition per partition of the origin. The
+     * limits on topics and partitions do not apply, because dead letters must always have a destination.
+     */
+    public CompletableFuture<Topic> mirror(Topic origin) {
+        if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
+            // Queue groups normally reject topic names this long, but a group that was converted from a log group may
+            // already read such a topic.
+            return CompletableFuture.failedFuture(Bounds.invalid(
+                    "topic",
+                    "has no room in its name for '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
+        }
+        return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX)
+                .filter(present -> present.mirroring(origin).equals(present))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis()))
+                        .thenCompose(mirror -> propagator.put(mirror).thenApply(told -> mirror)));
+    }
+
+    /**
+     * Changes a topic's partition count or settings.
+     *
+     * @param partitions the new partition count, which must not be lower than the current one; 0 keeps the current
+     *     count
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Topic> alter(String name, int partitions, TopicConfig change) {
+        Topic topic = state.requireTopic("name", name);
+        requireNotNegative(partitions);
+        requireWithinLimits(change);
+        if (partitions > topic.partitions()) {
+            requireRoomFor(0, partitions, partitions - topic.partitions());
+        }
+        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change))
+                .thenCompose(altered -> propagator.put(altered).thenApply(told -> altered));
+    }
+
+    /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */
+    public void beforeDeletion(Function<Topic, CompletableFuture<Void>> preparation) {
+        beforeDeletion = preparation;
+    }
+
+    /** Deletes a topic with its messages and committed offsets. The next checkpoint frees the disk space. */
+    public CompletableFuture<Topic> delete(String name) {
+        Topic topic = state.requireTopic("name", name);
+        return beforeDeletion
+                .apply(topic)
+                .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
+                .whenComplete((deleted, failure) ->
+                        shards.catalog().data().checkpointer().want())
+                // Ignore failures here. The catalog has the deletion, and shards that miss it are repaired later.
+                .thenCompose(deleted -> propagator.delete(deleted).handle((told, failure) -> deleted));
+    }
+
+    /** Returns all topics, sorted by name. */
+    public List<TopicDescription> list() {
+        return state.topics().stream().map(this::describe).toList();
+    }
+
+    /** @throws BrokerException {@link Reason#TOPIC_NOT_FOUND} */
+    public TopicDescription describe(String name) {
+        return describe(state.requireTopic("name", name));
+    }
+
+    public TopicDescription describe(Topic topic) {
+        List<PartitionDescription> partitions = new ArrayList<>(topic.partitions());
+        long scheduled = 0;
+        for (int i = 0; i < topic.partitions(); i++) {
+            Optional<SegmentLog> log = state.log(topic.partition(i));
+            int partition = i;
+            log.ifPresent(
+                    l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
+            for (DelayIndex timetable : state.delayIndexes(topic, partition)) {
+                scheduled += timetable.waiting();
+            }
+        }
+
+        return new TopicDescription(topic, partitions, scheduled);
+    }
+
+    private void requireRoomFor(int newTopics, int topicPartitions, int newPartitions) {
+        if (state.topicCount() + newTopics > limits.topicsMax()) {
+            throw Limits.reached("another topic", limits.topicsMax(), "mq.limits.topics-max");
+        }
+        if (topicPartitions > limits.topicPartitionsMax()) {
+            throw Limits.reached(
+                    "a topic of %d partitions".formatted(topicPartitions),
+                    limits.topicPartitionsMax(),
+                    "mq.limits.topic-partitions-max");
+        }
+        if (state.partitionCount() + newPartitions > limits.partitionsMax()) {
+            throw Limits.reached(
+                    "%d more partitions".formatted(newPartitions), limits.partitionsMax(), "mq.limits.partitions-max");
+        }
+    }
+
+    private void requireWithinLimits(TopicConfig config) {
+        int messageBytesMax = config.messageBytesMax().orElse(0);
+        if (messageBytesMax > limits.messageBytesMax()) {
+            throw Limits.reached(
+                    "config.message_bytes_max = " + messageBytesMax,
+                    limits.messageBytesMax(),
+                    "mq.limits.message-bytes-max");
+        }
+    }
+
+    private static void requireNotNegative(int partitions) {
+        if (partitions < 0) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "partitions must not be negative, found %d".formatted(partitions),
+                    Map.of("field", "partitions"));
+        }
+    }
+
+    private Instant now() {
+        // Use millisecond precision, as the journal does, so that the value is the same after a restart.
+        return Instant.ofEpochMilli(clock.millis());
+    }
+}

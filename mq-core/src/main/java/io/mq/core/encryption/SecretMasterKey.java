@@ -1,0 +1,46 @@
+package io.mq.core.encryption;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.random.RandomGenerator;
+
+/** A master key whose secret comes from the node's configuration and is held in memory. */
+final class SecretMasterKey implements MasterKey {
+
+    private final long id;
+    private final XaesGcm cipher;
+
+    SecretMasterKey(byte[] secret, RandomGenerator random) {
+        this.id = idOf(secret);
+        this.cipher = new XaesGcm(secret, random);
+    }
+
+    private static long idOf(byte[] secret) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update("mq master key".getBytes(StandardCharsets.UTF_8));
+            // The id must not be 0, which means "no key".
+            return Math.max(1, ByteBuffer.wrap(digest.digest(secret)).getLong() & Long.MAX_VALUE);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
+        }
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public byte[] wrap(byte[] context, byte[] key) {
+        return cipher.seal(context, key);
+    }
+
+    @Override
+    public byte[] unwrap(byte[] context, byte[] wrapped) throws GeneralSecurityException {
+        return cipher.open(context, wrapped);
+    }
+}

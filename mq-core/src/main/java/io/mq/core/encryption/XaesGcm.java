@@ -1,0 +1,144 @@
+package io.mq.core.encryption;
+
+import io.mq.batch.BatchCipher;
+import java.security.GeneralSecurityException;
+import java.util.random.RandomGenerator;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Implements XAES-256-GCM, as specified at c2sp.org/XAES-256-GCM. It is AES-256-GCM with a key derived for each nonce.
+ * The 24-byte nonces are long enough for any number of nodes to choose them at random, without a counter or a usage
+ * limit.
+ *
+ * <p>The encrypted output consists of the nonce, the ciphertext and a 16-byte authentication tag.
+ */
+public final class XaesGcm implements BatchCipher {
+
+    public static final int KEY_BYTES = 32;
+    static final int NONCE_BYTES = 24;
+
+    private static final int BLOCK_BYTES = 16;
+    private static final int TAG_BYTES = 16;
+
+    /** The number of leading nonce bytes used for key derivation. The remaining bytes are the GCM nonce. */
+    private static final int DERIVED_FOR_BYTES = 12;
+
+    /** Cipher instances are cached per thread, because creating one costs more than encrypting a small batch. */
+    private static final ThreadLocal<Ciphers> CIPHERS = ThreadLocal.withInitial(Ciphers::new);
+
+    private final SecretKeySpec key;
+    private final RandomGenerator random;
+
+    /** The first CMAC subkey, called K1 in the specification. */
+    private final byte[] subkey;
+
+    /**
+     * @param key the 32-byte key, which is copied
+     * @param random the source of nonces; must be cryptographically secure and thread-safe
+     */
+    public XaesGcm(byte[] key, RandomGenerator random) {
+        if (key.length != KEY_BYTES) {
+            throw new IllegalArgumentException("a key has %d bytes, not %d".formatted(KEY_BYTES, key.length));
+        }
+        this.key = new SecretKeySpec(key, "AES");
+        this.random = random;
+        this.subkey = doubled(encrypt(new byte[BLOCK_BYTES]));
+    }
+
+    private static final class Ciphers {
+
+        private final Cipher aes = cipher("AES/ECB/NoPadding");
+        private final Cipher gcm = cipher("AES/GCM/NoPadding");
+
+        private static Cipher cipher(String transformation) {
+            try {
+                return Cipher.getInstance(transformation);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("this JVM does not support " + transformation, e);
+            }
+        }
+    }
+
+    /** Multiplies a block by x in GF(2^128), as CMAC subkey generation requires. See NIST SP 800-38B, section 6.1. */
+    private static byte[] doubled(byte[] block) {
+        byte[] result = new byte[BLOCK_BYTES];
+        int carry = 0;
+        for (int i = BLOCK_BYTES - 1; i >= 0; i--) {
+            int shifted = (block[i] & 0xFF) << 1 | carry;
+            result[i] = (byte) shifted;
+            carry = shifted >>> 8;
+        }
+        result[BLOCK_BYTES - 1] ^= (byte) (carry * 0x87);
+        return result;
+    }
+
+    private byte[] encrypt(byte[] blocks) {
+        try {
+            Cipher aes = CIPHERS.get().aes;
+            aes.init(Cipher.ENCRYPT_MODE, key);
+            return aes.doFinal(blocks);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("AES failed to encrypt whole blocks", e);
+        }
+    }
+
+    private SecretKeySpec derive(byte[] nonces, int at) {
+        byte[] blocks = new byte[2 * BLOCK_BYTES];
+        for (int block = 0; block < 2; block++) {
+            int from = block * BLOCK_BYTES;
+            blocks[from + 1] = (byte) (block + 1);
+            blocks[from + 2] = 'X';
+            System.arraycopy(nonces, at, blocks, from + BLOCK_BYTES - DERIVED_FOR_BYTES, DERIVED_FOR_BYTES);
+            for (int i = 0; i < BLOCK_BYTES; i++) {
+                blocks[from + i] ^= subkey[i];
+            }
+        }
+        return new SecretKeySpec(encrypt(blocks), "AES");
+    }
+
+    /** Returns a GCM cipher initialized for the nonce that starts at {@code nonces[at]}. */
+    private Cipher gcm(int mode, byte[] nonces, int at, byte[] context) throws GeneralSecurityException {
+        GCMParameterSpec rest = new GCMParameterSpec(
+                TAG_BYTES * Byte.SIZE, nonces, at + DERIVED_FOR_BYTES, NONCE_BYTES - DERIVED_FOR_BYTES);
+        Cipher gcm = CIPHERS.get().gcm;
+        gcm.init(mode, derive(nonces, at), rest);
+        gcm.updateAAD(context);
+        return gcm;
+    }
+
+    @Override
+    public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        System.arraycopy(nonce, 0, target, at, NONCE_BYTES);
+        try {
+            gcm(Cipher.ENCRYPT_MODE, nonce, 0, context).doFinal(source, from, length, target, at + NONCE_BYTES);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("AES-GCM encryption failed", e);
+        }
+    }
+
+    @Override
+    public void decrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at)
+            throws GeneralSecurityException {
+        if (length < OVERHEAD_BYTES) {
+            throw new GeneralSecurityException("%d bytes are too short for a nonce and a tag".formatted(length));
+        }
+        gcm(Cipher.DECRYPT_MODE, source, from, context)
+                .doFinal(source, from + NONCE_BYTES, length - NONCE_BYTES, target, at);
+    }
+
+    byte[] seal(byte[] context, byte[] content) {
+        byte[] sealed = new byte[content.length + OVERHEAD_BYTES];
+        encrypt(context, content, 0, content.length, sealed, 0);
+        return sealed;
+    }
+
+    byte[] open(byte[] context, byte[] sealed) throws GeneralSecurityException {
+        byte[] content = new byte[Math.max(0, sealed.length - OVERHEAD_BYTES)];
+        decrypt(context, sealed, 0, sealed.length, content, 0);
+        return content;
+    }
+}

@@ -1,2 +1,0 @@
-/** Encryption at rest: master keys, topic keys and the cipher. */
-package io.mq.core.seal;

@@ -1,0 +1,182 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.broker.shard.Barriers;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.shard.SlowJournal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.AdoptProducerCommand;
+import io.mq.core.command.OpenProducerCommand.Opened;
+import io.mq.core.command.PutTopicCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Uses a catalog and a second shard, each with its own journal. */
+class ProducerOpenerTest {
+
+    private static final long PRODUCER = 7;
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Topic TOPIC =
+            new Topic(1, "orders", 2, TopicConfig.DEFAULTS, ShardDataFixture.SEGMENT_BYTES, ShardDataFixture.NOW, 2);
+
+    private final ShardDataFixture catalog = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore());
+    private final ShardDataFixture other = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore());
+    private final SlowJournal way = new SlowJournal(other.data().journal());
+    private final SlowJournal barriers = new SlowJournal(catalog.data().journal());
+    private final ProducerOpener opener = new ProducerOpener(
+            new Shards(
+                    List.of(
+                            new Shard(
+                                    0,
+                                    catalog.data(),
+                                    catalog.data().journal(),
+                                    Leadership.ALONE,
+                                    new Barriers(barriers)),
+                            new Shard(1, other.data(), way, Leadership.ALONE, new Barriers(way))),
+                    true),
+            10,
+            InstantSource.fixed(ShardDataFixture.NOW));
+
+    @BeforeEach
+    void putTopic() {
+        for (ShardDataFixture shard : List.of(catalog, other)) {
+            shard.data().journal().submit(new PutTopicCommand(TOPIC)).join();
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        catalog.close();
+        other.close();
+    }
+
+    private static AdoptProducerCommand epochCommand(int epoch) {
+        return new AdoptProducerCommand(PRODUCER, epoch, TOPIC.id(), ShardDataFixture.NOW);
+    }
+
+    private int epochIn(ShardDataFixture shard) {
+        return shard.data().state().producers().find(PRODUCER).orElseThrow().epoch();
+    }
+
+    private static ProducerOpenRequest only(int shard) {
+        return new ProducerOpenRequest("t", PRODUCER, OptionalInt.empty(), OptionalInt.of(shard));
+    }
+
+    private static ProducerOpenRequest after(int epoch) {
+        return new ProducerOpenRequest("t", PRODUCER, OptionalInt.of(epoch), OptionalInt.empty());
+    }
+
+    private static void assertFenced(CompletableFuture<Opened> opening) {
+        assertThat(opening)
+                .failsWithin(SOON)
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(BrokerException.class)
+                .satisfies(failure -> assertThat(((BrokerException) failure.getCause()).reason())
+                        .isEqualTo(Reason.PRODUCER_FENCED));
+    }
+
+    private Opened open() {
+        return opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER)).join();
+    }
+
+    @Test
+    void eachEpochIsKnownInAllShards() {
+        assertThat(open().epoch()).isEqualTo(1);
+        assertThat(open().epoch()).isEqualTo(2);
+        assertThat(epochIn(catalog)).isEqualTo(2);
+        assertThat(epochIn(other)).isEqualTo(2);
+    }
+
+    @Test
+    void epochForOneShardBeginsThereAndInTheCatalogAlone() {
+        assertThat(opener.open(TOPIC, only(0)).join().epoch()).isEqualTo(1);
+        assertThat(other.data().state().producers().find(PRODUCER)).isEmpty();
+        assertThat(opener.open(TOPIC, only(1)).join().epoch()).isEqualTo(2);
+        assertThat(epochIn(other)).isEqualTo(2);
+        assertThatThrownBy(() -> opener.open(TOPIC, only(2)))
+                .isInstanceOf(BrokerException.class)
+                .hasMessageContaining("expected 0 to 1, found 2");
+        assertThat(epochIn(catalog)).isEqualTo(2);
+    }
+
+    @Test
+    void producerThatTheCatalogHasForgottenGoesOnWhereItWas() {
+        other.data().journal().submit(epochCommand(9)).join();
+        assertThat(open().epoch()).isEqualTo(10);
+        assertThat(epochIn(catalog)).isEqualTo(10);
+        assertThat(epochIn(other)).isEqualTo(10);
+    }
+
+    /** On a lagging node, a newer epoch looks like one that the catalog has expired. */
+    @Test
+    void epochThatThisNodeHasYetToHearOfIsNotEnded() {
+        other.data().journal().submit(epochCommand(9)).join();
+        barriers.hold();
+        CompletableFuture<Opened> opening = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
+        barriers.awaitHeld();
+        catalog.data().journal().submit(epochCommand(9)).join();
+        barriers.release();
+        assertFenced(opening);
+        assertThat(epochIn(catalog)).isEqualTo(9);
+        assertThat(epochIn(other)).isEqualTo(9);
+    }
+
+    /** This happens when a client abandons a stream and its next stream opens faster. */
+    @Test
+    void epochThatBeginsSlowlyDoesNotEndTheNextOne() {
+        way.hold();
+        CompletableFuture<Opened> slow = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
+        way.awaitHeld();
+        Opened next = open();
+        way.release();
+        assertFenced(slow);
+        assertThat(next.epoch()).isEqualTo(2);
+        assertThat(epochIn(catalog)).isEqualTo(2);
+        assertThat(epochIn(other)).isEqualTo(2);
+    }
+
+    /** This happens when an open request that the client has abandoned arrives late through another node. */
+    @Test
+    void epochThatIsToFollowAnEarlierOneDoesNotBegin() {
+        assertThat(opener.open(TOPIC, after(0)).join().epoch()).isEqualTo(1);
+        assertFenced(opener.open(TOPIC, after(0)));
+        assertThat(epochIn(other)).isEqualTo(1);
+        assertThat(opener.open(TOPIC, after(1)).join().epoch()).isEqualTo(2);
+        assertFenced(opener.open(TOPIC, after(1)));
+        assertThat(epochIn(catalog)).isEqualTo(2);
+    }
+
+    @Test
+    void epochFollowsOneThatTheCatalogHasForgotten() {
+        other.data().journal().submit(epochCommand(9)).join();
+        assertThat(opener.open(TOPIC, after(9)).join().epoch()).isEqualTo(10);
+        assertFenced(opener.open(TOPIC, after(8)));
+        assertThat(epochIn(other)).isEqualTo(10);
+    }
+
+    @Test
+    void epochThatIsToFollowAnEarlierOneDoesNotBeginWhereOnlyAnotherShardKnowsTheLaterOne() {
+        other.data().journal().submit(epochCommand(9)).join();
+        assertFenced(opener.open(TOPIC, after(5)));
+        assertThat(epochIn(other)).isEqualTo(9);
+    }
+}

@@ -1,0 +1,203 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.file.GatedDisk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests metadata that stays within every count limit, but exceeds the memory share because the counts multiply. */
+class MetadataMemoryTest {
+
+    private static final int PARTITIONS = 8;
+    private static final String NOTE = "x".repeat(4096);
+
+    @TempDir
+    private Path temporary;
+
+    private GatedDisk disk;
+    private BrokerFixture fixture;
+    private Broker broker;
+
+    @BeforeEach
+    void start() {
+        disk = new GatedDisk(new NioDisk(), path -> path.toString().endsWith(".journal"));
+        fixture = new BrokerFixture(temporary.resolve("data"), disk);
+        broker = fixture.start();
+        fixture.create("t", PARTITIONS);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        disk.open();
+        fixture.close();
+    }
+
+    /**
+     * Triggers a new measurement by provoking a rejection. A periodic measurement that runs during a command counts
+     * that command twice until the next measurement.
+     */
+    private void measureMetadata() {
+        MemoryAccount account = broker.memory().account(Share.METADATA);
+        account.charge(account.limit());
+        assertRefused(Share.METADATA, () -> fixture.create("refused", 1));
+        account.release(account.limit());
+    }
+
+    private MemoryAccount leave(Share share, long freeBytes) {
+        measureMetadata();
+        MemoryAccount account = broker.memory().account(share);
+        account.charge(account.limit() - account.used() - freeBytes);
+        return account;
+    }
+
+    private static void assertRefused(Share share, ThrowingCallable call) {
+        assertThat(Failures.cause(catchThrowable(call))).isInstanceOfSatisfying(BrokerException.class, refusal -> {
+            assertThat(refusal.reason()).isEqualTo(Reason.LIMIT_REACHED);
+            assertThat(refusal.metadata()).containsEntry("limit", share.label());
+        });
+    }
+
+    private void commit(String group, int partition, long offset, String note) {
+        broker.groups().commit(group, "t", partition, offset, note).join();
+    }
+
+    @Test
+    void fullShareRefusesNewOffsetsButNotTheProgressOfExistingOnes() {
+        fixture.publish("t", 0, "m");
+        commit("g", 0, 0, NOTE);
+        leave(Share.METADATA, 1000);
+
+        assertRefused(Share.METADATA, () -> commit("g", 1, 0, NOTE));
+        commit("g", 0, 1, NOTE);
+
+        broker.groups().delete("g").join();
+        commit("h", 1, 0, NOTE);
+    }
+
+    @Test
+    void concurrentCreationsCannotAllPassTheCheck() {
+        leave(Share.METADATA, 20_000);
+        disk.shut();
+
+        List<CompletableFuture<?>> creations = IntStream.range(0, 5)
+                .<CompletableFuture<?>>mapToObj(i -> broker.topics().create("t" + i, PARTITIONS, TopicConfig.DEFAULTS))
+                .toList();
+        disk.open();
+
+        creations.get(0).join();
+        creations.subList(1, 5).forEach(creation -> assertRefused(Share.METADATA, creation::join));
+    }
+
+    @Test
+    void largeTopicIsCheckedAgainstWhatOtherNodesHaveJustAdded() throws IOException {
+        ShardState state = StateFixture.create().state();
+        MetadataMemory memory = new MetadataMemory(List.of(state), new MemoryAccount(Share.METADATA, 2 << 20));
+        state.apply(1, wideTopic("theirs"));
+
+        assertRefused(Share.METADATA, () -> memory.admit(state, wideTopic("ours")));
+    }
+
+    private static CreateTopicCommand wideTopic(String name) {
+        return new CreateTopicCommand(name, 1000, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH, 1);
+    }
+
+    @Test
+    void newPartitionsAreChargedWithTheOffsetsOfTheirGroups() {
+        IntStream.range(0, 20).forEach(group -> commit("g" + group, 0, 0, ""));
+        fixture.create("unread", 1);
+        leave(Share.METADATA, 5000);
+
+        assertRefused(
+                Share.METADATA,
+                () -> broker.topics()
+                        .alter("t", PARTITIONS + 1, TopicConfig.DEFAULTS)
+                        .join());
+        broker.topics().alter("unread", 2, TopicConfig.DEFAULTS).join();
+    }
+
+    @Test
+    void producersLeaveTheLastOfTheShareToTopics() {
+        leave(Share.METADATA, 20_000);
+
+        assertRefused(
+                Share.METADATA,
+                () -> broker.batchPublisher()
+                        .start(new ProducerOpenRequest("t", 7, OptionalInt.empty(), OptionalInt.empty()))
+                        .join());
+        fixture.create("another", 1);
+    }
+
+    @Test
+    void groupsThatNeverCommittedAreForgottenWhenTheShareIsNearlyFull() {
+        Subscription member = broker.consumers().subscribe(request("abandoned"), new RecordingSubscriber(0));
+        await().until(() -> broker.knowsGroup("abandoned"));
+        member.cancel();
+        commit("kept", 0, 0, "");
+
+        leave(Share.METADATA, 0);
+
+        await().untilAsserted(() -> assertThat(broker.groups().names()).containsExactly("kept"));
+    }
+
+    @Test
+    void storedMetadataIsChargedAfterARestart() throws IOException {
+        commit("g", 0, 0, NOTE);
+        measureMetadata();
+        long used = broker.memory().account(Share.METADATA).used();
+
+        fixture.close();
+
+        assertThat(fixture.start().memory().account(Share.METADATA).used())
+                .isEqualTo(used)
+                .isGreaterThan(NOTE.length());
+    }
+
+    @Test
+    void subscriptionIsChargedForEachPartitionUntilItEnds() {
+        MemoryAccount connections = broker.memory().account(Share.CONNECTIONS);
+        leave(Share.CONNECTIONS, connections.limit() / 4 + 7000);
+        long before = connections.used();
+
+        Subscription first = broker.consumers().subscribe(request(""), new RecordingSubscriber(0));
+        await().until(() -> first.ends().size() == PARTITIONS);
+
+        assertRefused(Share.CONNECTIONS, () -> broker.consumers().subscribe(request(""), new RecordingSubscriber(0)));
+        first.cancel();
+        await().until(() -> connections.used() == before);
+    }
+
+    private static SubscribeRequest request(String group) {
+        return new SubscribeRequest("t", group, "", "test", OptionalInt.empty(), StartPosition.EARLIEST);
+    }
+}

@@ -1,0 +1,115 @@
+package io.mq.core.encryption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.error.StartupException;
+import io.mq.core.file.NioDisk;
+import io.mq.core.message.TopicKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyringTest {
+
+    private static final String HEX = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
+    private static final String BASE64 = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+    private static final String OTHER = "ff" + HEX.substring(2);
+
+    private static final byte[] CONTEXT = {1};
+    private static final byte[] CONTENT = {2, 3};
+
+    @TempDir
+    private Path directory;
+
+    private static Keyring keyring(String value) {
+        return keyring(Map.of("mq.encryption.master-key", value));
+    }
+
+    private static Keyring keyring(Map<String, String> settings) {
+        Configuration configuration =
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+        return Keyring.of(MasterSecrets.from(configuration, new NioDisk()), new SecureRandom());
+    }
+
+    @Test
+    void keyOfATopicIsUnwrappedByWhoeverHasItsMasterKey() throws GeneralSecurityException {
+        Keyring first = keyring(HEX);
+        TopicKey key = first.create(7, first.masterKeyId().orElseThrow());
+        byte[] sealed = new byte[CONTENT.length + XaesGcm.OVERHEAD_BYTES];
+        first.cipher(key).encrypt(CONTEXT, CONTENT, 0, CONTENT.length, sealed, 0);
+
+        byte[] opened = new byte[CONTENT.length];
+        keyring(OTHER + "," + HEX).cipher(key).decrypt(CONTEXT, sealed, 0, sealed.length, opened, 0);
+
+        assertThat(opened).isEqualTo(CONTENT);
+        assertThatExceptionOfType(BrokerException.class)
+                .isThrownBy(() -> keyring(OTHER).cipher(key))
+                .satisfies(e -> assertThat(e.reason()).isEqualTo(Reason.MASTER_KEY_MISSING));
+    }
+
+    @Test
+    void keyOfATopicIsNoOthers() {
+        TopicKey key = keyring(HEX).create(7, keyring(HEX).masterKeyId().orElseThrow());
+        TopicKey moved = new TopicKey(8, key.id(), key.masterKeyId(), key.wrapped());
+        assertThatExceptionOfType(BrokerException.class)
+                .isThrownBy(() -> keyring(HEX).cipher(moved))
+                .satisfies(e -> assertThat(e.reason()).isEqualTo(Reason.CORRUPT_DATA));
+    }
+
+    @Test
+    void keysAreReadInHexAndBase64FromValueAndFile() throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), "# of this year\n" + BASE64 + "\r\n\n" + OTHER + "\n");
+        Keyring fromFile = keyring(Map.of("mq.encryption.master-key-file", file.toString()));
+        assertThat(fromFile.masterKeyId()).isEqualTo(keyring(HEX).masterKeyId()).isPresent();
+        fromFile.require(keyring(OTHER).masterKeyId().orElseThrow());
+        assertThat(keyring(Map.of()).masterKeyId()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "5ec2e7",
+                "5ec2e7zz",
+                HEX + "00",
+                HEX + ",spare " + BASE64,
+                "spare 5ec2e7",
+                "5ec2e7,",
+                ",",
+                "AAECAwQFBgcICQoLDA0ODw=="
+            })
+    void whatIsNoKeyIsRefusedAndNotShown(String value) {
+        assertThatExceptionOfType(StartupException.class)
+                .isThrownBy(() -> keyring(value))
+                .withMessageContaining("openssl rand -hex 32")
+                .satisfies(e -> assertThat(e.getMessage()).doesNotContain("5ec2e7", "AAEC", HEX));
+    }
+
+    @Test
+    void missingFileIsNamed() {
+        assertThatExceptionOfType(StartupException.class)
+                .isThrownBy(() -> keyring(Map.of("mq.encryption.master-key-file", "/no/such/file")))
+                .withMessageContaining("mq.encryption.master-key-file=/no/such/file cannot be read");
+    }
+
+    @Test
+    void anotherMasterKeyThanThatOfTheDataIsRefusedByName() {
+        long needed = keyring(HEX).masterKeyId().orElseThrow();
+        long given = keyring(OTHER).masterKeyId().orElseThrow();
+        assertThatExceptionOfType(StartupException.class)
+                .isThrownBy(() -> keyring(OTHER).require(needed))
+                .withMessageContaining("under master key " + Keyring.name(needed))
+                .withMessageContaining("master key " + Keyring.name(given) + " is given");
+    }
+}

@@ -1,0 +1,92 @@
+package io.mq.core.encryption;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class XaesGcmTest {
+
+    private static final byte[] CONTEXT = "context".getBytes(US_ASCII);
+    private static final byte[] CONTENT = "content".getBytes(US_ASCII);
+
+    private static XaesGcm cipher(int keyByte, RandomGenerator random) {
+        byte[] key = new byte[XaesGcm.KEY_BYTES];
+        Arrays.fill(key, (byte) keyByte);
+        return new XaesGcm(key, random);
+    }
+
+    /** Always generates the same nonce. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Repeated(byte[] nonce) implements RandomGenerator {
+
+        @Override
+        public long nextLong() {
+            throw new AssertionError("only bytes are wanted");
+        }
+
+        @Override
+        public void nextBytes(byte[] bytes) {
+            System.arraycopy(nonce, 0, bytes, 0, bytes.length);
+        }
+    }
+
+    /**
+     * Uses both test vectors of the specification. The first bit of the first subkey is 0 in one and 1 in the other.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "1, '', ce546ef63c9cc60765923609b33a9a1974e96e52daf2fcf7075e2271",
+        "3, c2sp.org/XAES-256-GCM, 986ec1832593df5443a179437fd083bf3fdb41abd740a21f71eb769d"
+    })
+    void sealsAsTheSpecificationSays(int keyByte, String context, String sealed) throws GeneralSecurityException {
+        byte[] nonce = "ABCDEFGHIJKLMNOPQRSTUVWX".getBytes(US_ASCII);
+        XaesGcm cipher = cipher(keyByte, new Repeated(nonce));
+        byte[] found = cipher.seal(context.getBytes(US_ASCII), "XAES-256-GCM".getBytes(US_ASCII));
+        assertThat(Arrays.copyOf(found, nonce.length)).isEqualTo(nonce);
+        assertThat(HexFormat.of().formatHex(found, nonce.length, found.length)).isEqualTo(sealed);
+        assertThat(cipher.open(context.getBytes(US_ASCII), found)).asString().isEqualTo("XAES-256-GCM");
+    }
+
+    @Test
+    void nothingThatWasChangedOpens() throws GeneralSecurityException {
+        XaesGcm cipher = cipher(1, new SecureRandom());
+        byte[] sealed = cipher.seal(CONTEXT, CONTENT);
+        assertThat(cipher.open(CONTEXT, sealed)).isEqualTo(CONTENT);
+        for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++) {
+            byte[] changed = sealed.clone();
+            changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            assertDoesNotOpen(cipher, CONTEXT, changed);
+        }
+        assertDoesNotOpen(cipher, CONTENT, sealed);
+        assertDoesNotOpen(cipher(2, new SecureRandom()), CONTEXT, sealed);
+        assertDoesNotOpen(cipher, CONTEXT, Arrays.copyOf(sealed, sealed.length - 1));
+        assertDoesNotOpen(cipher, CONTEXT, new byte[3]);
+    }
+
+    private static void assertDoesNotOpen(XaesGcm cipher, byte[] context, byte[] sealed) {
+        assertThatExceptionOfType(GeneralSecurityException.class).isThrownBy(() -> cipher.open(context, sealed));
+    }
+
+    @Test
+    void noNonceComesTwice() {
+        XaesGcm cipher = cipher(1, new SecureRandom());
+        Set<String> nonces = new HashSet<>();
+        for (int i = 0; i < 10_000; i++) {
+            byte[] sealed = cipher.seal(CONTEXT, CONTENT);
+            assertThat(nonces.add(HexFormat.of().formatHex(sealed, 0, XaesGcm.NONCE_BYTES)))
+                    .as("nonce %d is new", i)
+                    .isTrue();
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** Node discovery, failure detection and node-to-node requests, implemented with JGroups. */
-package io.mq.ejb.jgroups;

@@ -1,0 +1,49 @@
+package io.mq.ejb.monitoring;
+
+import io.mq.core.queue.QueueStatistics;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.List;
+
+/** Converts queue group statistics to Prometheus metrics. Every node reports all queue groups. */
+final class QueueMetricSnapshots {
+    private final GaugeSnapshot.Builder messages =
+            gauge("mq_queue_messages", "Messages of a queue group, by their state.");
+    private final GaugeSnapshot.Builder oldest =
+            gauge("mq_queue_oldest_age_seconds", "Age of the oldest message that is neither done nor dead.");
+    private final GaugeSnapshot.Builder bytes =
+            gauge("mq_queue_state_bytes", "Heap used by a queue group's state.");
+    private final GaugeSnapshot.Builder paused =
+            gauge("mq_queue_paused_partitions", "Paused partitions. The group's problems give the cause.");
+    private final CounterSnapshot.Builder ended = CounterSnapshot.builder()
+            .name("mq_queue_ended_messages")
+            .help("Messages that have left a queue group since it was created, by final state.");
+
+    private static GaugeSnapshot.Builder gauge(String name, String help) {
+        return GaugeSnapshot.builder().name(name).help(help);
+    }
+
+    void add(String group, QueueStatistics queue) {
+        Labels labels = Labels.of("group", group, "topic", queue.topic());
+        queue.counts().forEach((state, count) -> {
+            Labels ofState = labels.add("state", state.toString());
+            if (QueueStatistics.ENDS.contains(state)) {
+                ended.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .labels(ofState)
+                        .value((double) count)
+                        .build());
+            } else {
+                messages.dataPoint(StatusCollector.point(ofState, (double) count));
+            }
+        });
+        oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
+        bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
+        paused.dataPoint(StatusCollector.point(labels, queue.pausedPartitions()));
+    }
+
+    List<MetricSnapshot> build() {
+        return List.of(messages.build(), oldest.build(), bytes.build(), paused.build(), ended.build());
+    }
+}

@@ -1,0 +1,245 @@
+package io.mq.ejb.monitoring;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.encryption.EncryptionStatus;
+import io.mq.core.broker.metrics.ForwardingCounters;
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.error.BrokerException;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.overview.GroupSample;
+import io.mq.core.overview.Sample;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Reads metrics from the broker at each scrape. Metrics therefore need no registration or removal when a topic or group
+ * is created or deleted.
+ */
+final class StatusCollector implements MultiCollector {
+
+    private final Broker broker;
+
+    StatusCollector(Broker broker) {
+        this.broker = broker;
+    }
+
+    @Override
+    public MetricSnapshots collect() {
+        List<MetricSnapshot> all = new ArrayList<>();
+        addNode(all);
+        addMemory(all);
+        addTopics(all);
+        addGroups(all);
+        broker.status().cluster().ifPresent(cluster -> ClusterMetricSnapshots.add(cluster, all));
+        return new MetricSnapshots(all);
+    }
+
+    private void addNode(List<MetricSnapshot> all) {
+        BrokerStatus status = broker.status();
+        all.add(InfoSnapshot.builder()
+                .name("mq_node")
+                .help("The node's id and version.")
+                .dataPoint(InfoSnapshot.InfoDataPointSnapshot.builder()
+                        .labels(Labels.of("node", status.nodeId(), "version", status.version()))
+                        .build())
+                .build());
+        all.add(gauge(
+                "mq_ready",
+                "1 while the node accepts and delivers messages.",
+                status.health().isReady() ? 1 : 0));
+        all.add(gauge(
+                "mq_feature_level",
+                "The active feature level. Any version that supports it can read the node's data.",
+                status.featureLevel()));
+        all.add(gauge("mq_producers", "Idempotent producers that the node tracks.", status.producers()));
+        all.add(gauge("mq_subscriptions", "Open subscriptions.", status.subscriptions()));
+        all.add(gauge("mq_disk_usable_bytes", "Usable disk space.", (double) status.usableDiskBytes()));
+        all.add(gauge("mq_disk_full", "1 while publishing is refused for lack of disk space.", status.isDiskFull() ? 1 : 0));
+        all.add(gauge(
+                "mq_checkpoint_age_seconds",
+                "Time since the last checkpoint completed.",
+                status.checkpointAge().toMillis() / 1000.0));
+        all.add(gauge("mq_journal_replayable_bytes", "Journal bytes that a restart would have to replay now.", (double)
+                status.replayableJournalBytes()));
+        all.add(gauge("mq_damages", "Locations where stored data was found to be corrupt.", status.damages()));
+        EncryptionStatus encryption = status.encryption();
+        all.add(gauge(
+                "mq_encryption_active",
+                "1 while all newly published messages are encrypted at rest.",
+                encryption.isComplete() ? 1 : 0));
+        OptionalLong plainBytes = encryption.plainBytes();
+        all.add(gauge(
+                "mq_encryption_plain_bytes",
+                "Bytes stored before encryption was enabled that are not encrypted yet.",
+                plainBytes.isPresent() ? (double) plainBytes.getAsLong() : Double.NaN));
+        all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
+                encryption.formerKeys()));
+        all.add(counter(
+                "mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
+        ForwardingCounters forwarded = status.counters().forwarded();
+        all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
+        all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
+    }
+
+    private void addMemory(List<MetricSnapshot> all) {
+        all.add(shareGauge("mq_memory_limit_bytes", "Limit of a share of the memory budget.", MemoryAccount::limit));
+        all.add(shareGauge("mq_memory_used_bytes", "Bytes charged to the share.", MemoryAccount::used));
+        CounterSnapshot.Builder refusals =
+                CounterSnapshot.builder().name("mq_memory_refusals").help("Work refused because the share was full.");
+        for (MemoryAccount account : broker.memory().accounts()) {
+            refusals.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                    .labels(Labels.of("share", account.share().label()))
+                    .value((double) account.refusals())
+                    .build());
+        }
+        all.add(refusals.build());
+    }
+
+    private GaugeSnapshot shareGauge(String name, String help, ToLongFunction<MemoryAccount> value) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        for (MemoryAccount account : broker.memory().accounts()) {
+            gauge.dataPoint(point(Labels.of("share", account.share().label()), (double) value.applyAsLong(account)));
+        }
+        return gauge.build();
+    }
+
+    private void addTopics(List<MetricSnapshot> all) {
+        List<TopicDescription> topics = broker.topics().list();
+        all.add(topicGauge(
+                "mq_topic_partitions", "Partitions.", topics, t -> t.topic().partitions()));
+        all.add(topicGauge("mq_topic_messages", "Messages retained.", topics, TopicDescription::messages));
+        all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));
+        all.add(topicGauge(
+                "mq_topic_scheduled_messages", "Scheduled messages that are not due yet.", topics, TopicDescription::scheduled));
+        all.add(topicCounter("mq_topic_published_messages", "Messages published.", topics, TopicCounters::publishedMessages));
+        all.add(topicCounter("mq_topic_published_bytes", "Bytes published.", topics, TopicCounters::publishedBytes));
+        all.add(topicCounter(
+                "mq_topic_delivered_messages", "Messages delivered to consumers.", topics, TopicCounters::deliveredMessages));
+        all.add(topicCounter("mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicCounters::deliveredBytes));
+        all.add(topicCounter(
+                "mq_topic_unreadable_messages",
+                "Messages skipped because they cannot be decoded, once per reader.",
+                topics,
+                TopicCounters::unreadableMessages));
+    }
+
+    private void addGroups(List<MetricSnapshot> all) {
+        GaugeSnapshot.Builder lag =
+                GaugeSnapshot.builder().name("mq_group_lag_messages").help("Retained messages that the group has not committed or settled.");
+        GaugeSnapshot.Builder members =
+                GaugeSnapshot.builder().name("mq_group_members").help("Current members.");
+        QueueMetricSnapshots queues = new QueueMetricSnapshots();
+        for (String name : broker.groups().names()) {
+            try {
+                GroupDescription group = broker.groups().describe(name);
+                group.queues().forEach(queue -> queues.add(name, queue));
+                lagByTopic(group)
+                        .forEach((topic, messages) ->
+                                lag.dataPoint(point(Labels.of("group", name, "topic", topic), (double) messages)));
+                members.dataPoint(
+                        point(Labels.of("group", name), group.members().size()));
+            } catch (BrokerException goneMeanwhile) {
+                // The group was deleted concurrently.
+            }
+        }
+        all.add(lag.build());
+        all.add(lagInTime());
+        all.add(members.build());
+        all.addAll(queues.build());
+    }
+
+    /**
+     * Returns each group's lag in seconds. The sampler reads the disk for this metric, so its values are omitted if
+     * that takes too long.
+     */
+    private GaugeSnapshot lagInTime() {
+        GaugeSnapshot.Builder age = GaugeSnapshot.builder()
+                .name("mq_group_lag_seconds")
+                .help("Age of the oldest message that is not committed or settled.");
+        List<GroupSample> groups = broker.sampler()
+                .current()
+                .thenApply(Sample::groups)
+                .orTimeout(2, TimeUnit.SECONDS)
+                .exceptionally(late -> List.of())
+                .join();
+        for (GroupSample group : groups) {
+            group.lagByTopic()
+                    .forEach((topic, lag) ->
+                            age.dataPoint(point(Labels.of("group", group.name(), "topic", topic), lag.seconds())));
+        }
+        return age.build();
+    }
+
+    private static Map<String, Long> lagByTopic(GroupDescription group) {
+        Map<String, Long> lag = new TreeMap<>();
+        for (GroupPartition partition : group.partitions()) {
+            lag.merge(partition.topic(), partition.lag(), Long::sum);
+        }
+        return lag;
+    }
+
+    private static CounterSnapshot counter(String name, String help, long value) {
+        return CounterSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .value((double) value)
+                        .build())
+                .build();
+    }
+
+    static GaugeSnapshot gauge(String name, String help, double value) {
+        return GaugeSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(point(Labels.EMPTY, value))
+                .build();
+    }
+
+    static GaugeSnapshot.GaugeDataPointSnapshot point(Labels labels, double value) {
+        return GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(labels)
+                .value(value)
+                .build();
+    }
+
+    private static GaugeSnapshot topicGauge(
+            String name, String help, List<TopicDescription> topics, ToLongFunction<TopicDescription> value) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        topics.forEach(topic -> gauge.dataPoint(point(labelsOf(topic), (double) value.applyAsLong(topic))));
+        return gauge.build();
+    }
+
+    private CounterSnapshot topicCounter(
+            String name, String help, List<TopicDescription> topics, ToLongFunction<TopicCounters> value) {
+        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
+        for (TopicDescription topic : topics) {
+            TopicCounters statistics = broker.status().counters().of(topic.topic());
+            counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                    .labels(labelsOf(topic))
+                    .value((double) value.applyAsLong(statistics))
+                    .build());
+        }
+        return counter.build();
+    }
+
+    private static Labels labelsOf(TopicDescription topic) {
+        return Labels.of("topic", topic.topic().name());
+    }
+}

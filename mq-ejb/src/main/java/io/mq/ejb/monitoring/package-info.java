@@ -1,0 +1,2 @@
+/** Health checks and metrics for operators. */
+package io.mq.ejb.monitoring;

@@ -1,2 +1,0 @@
-/** Thread pool helpers shared by the Ratis, JGroups and cluster maintenance code. */
-package io.mq.ejb.thread;

@@ -1,2 +1,0 @@
-/** Health checks and metrics for operators. */
-package io.mq.ejb.upkeep;

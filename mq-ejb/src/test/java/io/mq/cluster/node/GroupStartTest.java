@@ -1,0 +1,130 @@
+package io.mq.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Records;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.cluster.ClusterDescription.Role;
+import io.mq.core.cluster.ClusterDescription.Shard;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a group's start position survives a change of its coordinator, with one shard and with several. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+class GroupStartTest {
+
+    private static final Duration SOON = LocalCluster.SOON;
+    private static final int PARTITIONS = 4;
+
+    @TempDir
+    private Path directory;
+
+    private LocalCluster cluster;
+
+    @AfterEach
+    void stopNodes() throws IOException {
+        cluster.close();
+    }
+
+    private void start(int shards) {
+        cluster = LocalCluster.withShards(shards, "n1", "n2", "n3");
+        List.of("n1", "n2", "n3").forEach(nodeId -> cluster.start(nodeId, directory.resolve(nodeId)));
+        await().atMost(SOON)
+                .until(() -> cluster.describe().shards().stream()
+                                .filter(GroupStartTest::hasAllVotes)
+                                .count()
+                        == shards);
+    }
+
+    private static boolean hasAllVotes(Shard shard) {
+        return shard.replicas().stream()
+                        .filter(replica -> replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER)
+                        .count()
+                == 3;
+    }
+
+    /** Subscribes at the group coordinator, and retries until it accepts. */
+    private Subscription join(StartPosition start, RecordingSubscriber subscriber) {
+        return await().atMost(SOON)
+                .ignoreExceptions()
+                .until(
+                        () -> groupCoordinator().consumers()
+                                .subscribe(
+                                        new SubscribeRequest("t", "g", "c", "test", OptionalInt.empty(), start),
+                                        subscriber),
+                        joined -> true);
+    }
+
+    private Broker groupCoordinator() {
+        return cluster.leader().broker();
+    }
+
+    private void publish(int partition, String payload) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> groupCoordinator().publisher()
+                                .publish(new PublishRequest(
+                                        "t",
+                                        OptionalInt.of(partition),
+                                        Records.record(payload),
+                                        false,
+                                        Optional.empty()))
+                                .join()
+                        != null);
+    }
+
+    private void publishToAll(String payload) {
+        IntStream.range(0, PARTITIONS).forEach(partition -> publish(partition, payload + partition));
+    }
+
+    private static void awaitPayloads(RecordingSubscriber subscriber, String... payloads) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactlyInAnyOrder(payloads));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void uncommittedMessagesAreDeliveredByTheNextGroupCoordinator(int shards) throws IOException {
+        start(shards);
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> groupCoordinator().topics()
+                                .create("t", PARTITIONS, TopicConfig.DEFAULTS)
+                                .join()
+                        != null);
+        publishToAll("old");
+        assertThat(groupCoordinator().caughtUp()).succeedsWithin(SOON);
+        join(StartPosition.LATEST, new RecordingSubscriber(0));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(groupCoordinator().groups().offsets("g", "t"))
+                        .extracting(GroupPartition::position)
+                        .hasSize(PARTITIONS)
+                        .allMatch(position -> position.isPresent()));
+        publishToAll("new");
+        cluster.stop(cluster.describe().shards().get(0).leader().orElseThrow());
+        RecordingSubscriber next = RecordingSubscriber.unlimited();
+        join(StartPosition.LATEST, next);
+        awaitPayloads(next, "new0", "new1", "new2", "new3");
+    }
+}

@@ -1,0 +1,223 @@
+package io.mq.cluster.node;
+
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.file.Disk;
+import io.mq.core.file.ForwardingDisk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.message.TopicConfig;
+import io.mq.cluster.InParallel;
+import io.mq.cluster.LoopbackPorts;
+import io.mq.ejb.derby.TemplateCheckpointStore;
+import io.mq.ejb.monitoring.BrokerMetrics;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/**
+ * Runs complete brokers in one process, each with its own files, connected by a {@link LocalNetwork}.
+ *
+ * <p>This class and the tests that use it are in mq-ejb because they need Derby and the metrics. They share a package
+ * with the classes of mq-cluster to access package-private members.
+ */
+final class LocalCluster implements Closeable {
+
+    /** The timeout of all waits. In a new JVM on a loaded host, forming four clusters at once has taken 40 s. */
+    static final Duration SOON = Duration.ofMinutes(2);
+
+    private static final long SNAPSHOT_BYTES_PER_SECOND = 100 << 20;
+
+    private final LocalNetwork network = new LocalNetwork();
+    private final Map<String, HostAndPort> addresses = new TreeMap<>();
+    private final Map<String, Node> running = new TreeMap<>();
+
+    record Node(ClusterNode clusterNode, Broker broker, BrokerMetrics metrics) {}
+
+    private final Map<String, String> moreSettings = new TreeMap<>();
+    private final int shards;
+
+    private LocalCluster(int shards) {
+        this.shards = shards;
+    }
+
+    /** Creates a cluster without starting its nodes. */
+    static LocalCluster of(String... nodeIds) {
+        return withShards(1, nodeIds);
+    }
+
+    static LocalCluster withShards(int shards, String... nodeIds) {
+        LocalCluster cluster = new LocalCluster(shards);
+        for (String nodeId : nodeIds) {
+            cluster.addresses.put(nodeId, new HostAndPort("127.0.0.1", LoopbackPorts.free()));
+        }
+        return cluster;
+    }
+
+    /** Applies a setting to the nodes that are started after this call. */
+    void set(String key, String value) {
+        moreSettings.put(key, value);
+    }
+
+    void start(String nodeId, Path data) {
+        start(nodeId, data, new NioDisk(), SNAPSHOT_BYTES_PER_SECOND);
+    }
+
+    void start(String nodeId, Path data, Disk disk) {
+        start(nodeId, data, disk, SNAPSHOT_BYTES_PER_SECOND);
+    }
+
+    void startThrottled(String nodeId, Path data, long snapshotBytesPerSecond) {
+        start(nodeId, data, new NioDisk(), snapshotBytesPerSecond);
+    }
+
+    void startWithFullDisk(String nodeId, Path data) {
+        start(nodeId, data, new FullDisk(), SNAPSHOT_BYTES_PER_SECOND);
+    }
+
+    /** Reports no free space, but still accepts writes. */
+    private static final class FullDisk extends ForwardingDisk {
+
+        FullDisk() {
+            super(new NioDisk());
+        }
+
+        @Override
+        public long usableBytes(Path directory) {
+            return 0;
+        }
+    }
+
+    private void start(String nodeId, Path data, Disk disk, long snapshotBytesPerSecond) {
+        HostAndPort address = addresses.get(nodeId);
+        ClusterConfig plain = ClusterConfigs.plain(nodeId, address, List.copyOf(addresses.values()));
+        ClusterConfig config = ClusterConfigs.withSnapshotBytesPerSecond(
+                ClusterConfigs.withShards(plain, shards), snapshotBytesPerSecond);
+        ClusterNode clusterNode = new ClusterNode(config, network);
+        BrokerMetrics metrics = new BrokerMetrics();
+        BrokerPlatform real = BrokerPlatform.real(metrics);
+        BrokerPlatform platform = new BrokerPlatform(
+                disk,
+                real.clock(),
+                real.nanoClock(),
+                real.random(),
+                real.newNodeId(),
+                real.listener(),
+                real.leadership());
+        Broker broker = Broker.open(config(data, moreSettings), platform, TemplateCheckpointStore::new, clusterNode);
+        metrics.addStatusOf(broker);
+        running.put(nodeId, new Node(clusterNode, broker, metrics));
+    }
+
+    private static BrokerConfig config(Path data, Map<String, String> more) {
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "mq.data-dir", data.toString(),
+                "mq.journal.file-bytes", "2MiB",
+                "mq.limits.message-bytes-max", "512KiB",
+                "mq.storage.free-bytes-min", "1",
+                "mq.storage.scrub-interval", "1s"));
+        settings.putAll(more);
+        return BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))));
+    }
+
+    /** Stores messages on a standalone node, and stops the node. */
+    static void storeAlone(Path data, List<String> payloads) throws IOException {
+        try (Broker broker = Broker.open(
+                config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), TemplateCheckpointStore::new)) {
+            payloads.forEach(payload -> publish(broker, payload));
+        }
+    }
+
+    void stop(String nodeId) throws IOException {
+        stop(running.remove(nodeId));
+    }
+
+    private static void stop(Node node) throws IOException {
+        node.broker.close();
+        node.clusterNode.close();
+    }
+
+    /** Removes a node from another node's view. Raft traffic between them is unaffected. */
+    void hide(String nodeId, String from) {
+        network.hide(nodeId, from);
+    }
+
+    /** Makes a node appear to run either the first released version or the current version. */
+    void setOld(String nodeId, boolean isOld) {
+        network.setOld(nodeId, isOld);
+    }
+
+    /** Returns the node's Raft port, even if the node is not running. */
+    int logPort(String nodeId) {
+        return addresses.get(nodeId).port() + 1;
+    }
+
+    Node node(String nodeId) {
+        return running.get(nodeId);
+    }
+
+    ClusterDescription describe() {
+        return running.values().iterator().next().broker.cluster().describe().join();
+    }
+
+    Node leader() {
+        return running.get(describe().shards().get(0).leader().orElseThrow());
+    }
+
+    /** Sends a request as another node would. */
+    byte[] ask(String nodeId, NodeRequest request) {
+        return network.ask(nodeId, request.encoded(), SOON).join();
+    }
+
+    /** Publishes at the leader, and retries until there is one. */
+    void publish(String payload) {
+        await().atMost(SOON).ignoreExceptions().until(() -> {
+            publish(leader().broker, payload);
+            return true;
+        });
+    }
+
+    private static void publish(Broker broker, String payload) {
+        broker.topics().create("orders", 1, TopicConfig.DEFAULTS).join();
+        broker.publisher()
+                .publish(new PublishRequest(
+                        "orders",
+                        OptionalInt.empty(),
+                        new Record(
+                                Optional.empty(), ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)), List.of()),
+                        false,
+                        Optional.empty()))
+                .join();
+    }
+
+    /**
+     * Stops all nodes at once: Ratis takes up to a second for each log, and three for each connection to a running
+     * node.
+     */
+    void stopAll() {
+        List<Node> nodes = List.copyOf(running.values());
+        running.clear();
+        InParallel.forEach(nodes, LocalCluster::stop);
+    }
+
+    @Override
+    public void close() throws IOException {
+        stopAll();
+        network.close();
+    }
+}

@@ -1,0 +1,148 @@
+package io.mq.cluster.node;
+
+import io.mq.core.command.FeatureLevels;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** An in-process network in which nodes see each other immediately. The view lists the oldest member first. */
+final class LocalNetwork implements Peers.Connector, AutoCloseable {
+
+    private final List<Connected> connected = new CopyOnWriteArrayList<>();
+
+    /** Pairs of node ids in which the first node cannot see the second. */
+    private final Set<List<String>> hidden = ConcurrentHashMap.newKeySet();
+
+    /** The nodes that appear to run the first released version. */
+    private final Set<String> old = ConcurrentHashMap.newKeySet();
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    private final class Connected implements Peers {
+
+        private final Handler handler;
+        private volatile NodeInfo self;
+
+        Connected(NodeInfo self, Handler handler) {
+            this.self = self;
+            this.handler = handler;
+        }
+
+        @Override
+        public List<NodeInfo> present() {
+            return connected.stream()
+                    .filter(each -> !hidden.contains(List.of(self.nodeId(), each.self.nodeId())))
+                    .map(each -> old.contains(each.self.nodeId()) ? ofTheFirstLevel(each.self) : each.self)
+                    .toList();
+        }
+
+        @Override
+        public int unknown() {
+            return 0;
+        }
+
+        @Override
+        public void announce(NodeInfo info) {
+            self = info;
+            notifyNodes();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
+            return LocalNetwork.this.ask(nodeId, request, timeout);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> propose(String nodeId, byte[] proposal) {
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            connected.stream()
+                    .filter(each -> each.self.nodeId().equals(nodeId))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            each -> each.handler.proposed(proposal, answer::complete),
+                            () -> answer.completeExceptionally(new IOException("'%s' is unreachable".formatted(nodeId))));
+            return answer;
+        }
+
+        @Override
+        public void close() {
+            connected.remove(this);
+            notifyNodes();
+        }
+    }
+
+    @Override
+    public Peers connect(ClusterConfig config, NodeInfo self, Peers.Handler handler) {
+        Connected peers = new Connected(self, handler);
+        connected.add(peers);
+        notifyNodes();
+        return peers;
+    }
+
+    /** Removes a node from another node's view, in one direction only. */
+    void hide(String nodeId, String from) {
+        hidden.add(List.of(from, nodeId));
+        notifyNodes();
+    }
+
+    /** Makes a node appear to run either the first released version or the current version. */
+    void setOld(String nodeId, boolean isOld) {
+        if (isOld) {
+            old.add(nodeId);
+        } else {
+            old.remove(nodeId);
+        }
+        notifyNodes();
+    }
+
+    private static NodeInfo ofTheFirstLevel(NodeInfo node) {
+        return new NodeInfo(
+                node.addresses(),
+                node.peerId(),
+                node.cluster(),
+                node.clusterAddress(),
+                node.raftAddress(),
+                node.hasData(),
+                node.isDraining(),
+                node.isFit(),
+                node.shards(),
+                FeatureLevels.FIRST,
+                FeatureLevels.FIRST,
+                node.masterKeys());
+    }
+
+    CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
+        Optional<Connected> asked = connected.stream()
+                .filter(each -> each.self.nodeId().equals(nodeId))
+                .findFirst();
+        if (asked.isEmpty()) {
+            return CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)));
+        }
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        threads.execute(() -> {
+            try {
+                answer.complete(asked.get().handler.answer(request));
+            } catch (Exception e) {
+                answer.completeExceptionally(new IOException(e.getMessage(), e));
+            }
+        });
+        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void notifyNodes() {
+        connected.forEach(each -> each.handler.changed());
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

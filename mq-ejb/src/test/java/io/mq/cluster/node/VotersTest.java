@@ -1,0 +1,142 @@
+package io.mq.cluster.node;
+
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.cluster.ClusterDescription.Replica;
+import io.mq.core.cluster.ClusterDescription.Role;
+import io.mq.core.cluster.ClusterDescription.Shard;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests five complete brokers with two shards, each of which has three voters. */
+@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+class VotersTest {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
+
+    @TempDir
+    private Path directory;
+
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void startFive() {
+        cluster = LocalCluster.withShards(2, NODES.toArray(String[]::new));
+        NODES.forEach(nodeId -> cluster.start(nodeId, directory.resolve(nodeId)));
+        awaitVoters(NODES);
+    }
+
+    @AfterEach
+    void stopAll() throws IOException {
+        cluster.close();
+    }
+
+    private static boolean votes(Replica replica) {
+        return replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER;
+    }
+
+    /**
+     * Waits until each shard has three voters, the remaining nodes observe, and the nodes' numbers of votes differ by
+     * at most one.
+     */
+    private void awaitVoters(List<String> nodes) {
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+            ClusterDescription description = cluster.describe();
+            Map<String, Integer> votes = new TreeMap<>();
+            nodes.forEach(node -> votes.put(node, 0));
+            assertThat(description.shards()).hasSize(2).allSatisfy(shard -> {
+                assertThat(shard.replicas()).extracting(Replica::nodeId).containsExactlyInAnyOrderElementsOf(nodes);
+                assertThat(shard.replicas()).filteredOn(VotersTest::votes).hasSize(3);
+                assertThat(shard.replicas())
+                        .filteredOn(replica -> !votes(replica))
+                        .extracting(Replica::role)
+                        .containsOnly(Role.OBSERVER);
+                shard.replicas().stream()
+                        .filter(VotersTest::votes)
+                        .forEach(replica -> votes.merge(replica.nodeId(), 1, Integer::sum));
+            });
+            assertThat(Collections.max(votes.values()) - Collections.min(votes.values()))
+                    .as("%s", votes)
+                    .isLessThanOrEqualTo(1);
+            assertThat(nodes).allMatch(node -> cluster.node(node).clusterNode().isMember());
+            assertThat(nodes)
+                    .flatMap(node -> cluster.node(node).clusterNode().problems())
+                    .isEmpty();
+        });
+    }
+
+    private ClusterOperations at(String nodeId) {
+        return cluster.node(nodeId).broker().cluster();
+    }
+
+    /** Returns the first node that has the given roles, in shard order. */
+    private String nodeWith(Role... roles) {
+        List<Shard> shards = cluster.describe().shards();
+        return NODES.stream()
+                .filter(node -> IntStream.range(0, roles.length)
+                        .allMatch(shard -> shards.get(shard).replicas().stream()
+                                .anyMatch(replica -> replica.nodeId().equals(node) && replica.role() == roles[shard])))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void placeOfAVoterThatIsRemovedIsTaken() {
+        cluster.publish("before");
+        String observer = nodeWith(Role.OBSERVER);
+        assertThat(at(observer).transfer("0", observer))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.NODE_NOT_READY))
+                .withMessageContaining("is an observer of shard 0");
+        String removed = nodeWith(Role.LEADER);
+        // On a busy machine the leadership transfer can time out, and must be retried.
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() ->
+                        at(observer).remove(removed).thenApply(done -> true).join());
+        List<String> left = new ArrayList<>(NODES);
+        left.remove(removed);
+        awaitVoters(left);
+        cluster.publish("after");
+    }
+
+    /** A commit does not wait for the third voter. */
+    @Test
+    void twoOfThreeVotersSufficeAndTheObserversFollow() throws IOException {
+        cluster.publish("before");
+        // Choose the nodes so that the other shard also loses only one voter.
+        String voter = nodeWith(Role.FOLLOWER, Role.OBSERVER);
+        String observer = nodeWith(Role.OBSERVER);
+        cluster.stop(voter);
+        cluster.publish("two of three");
+        cluster.stop(observer);
+        cluster.publish("without an observer, too");
+        cluster.start(voter, directory.resolve(voter));
+        cluster.start(observer, directory.resolve(observer));
+        awaitVoters(NODES);
+        cluster.publish("after");
+    }
+}

@@ -1,0 +1,224 @@
+package io.mq.grpc.auth;
+
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.mq.core.config.RequestOrigin;
+import io.mq.core.session.Credentials;
+import io.mq.core.session.ForwardedCaller;
+import io.mq.core.session.Session;
+import io.mq.core.session.Sessions;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * An interceptor that authenticates each call before any request is read, and stores the caller's {@link Session} in
+ * the call's context. It adds no cost when authentication is disabled.
+ */
+public final class AuthInterceptor implements ServerInterceptor {
+
+    public static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The header that identifies the original caller of a forwarded call. */
+    public static final Metadata.Key<String> CALLER = Metadata.Key.of(ForwardedCaller.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Context.Key<Session> SESSION = Context.key("session");
+
+    private final Sessions sessions;
+    private final MethodPermissions needs;
+    private final EventLoops loops;
+    private final DelayedRejections refusals = new DelayedRejections();
+
+    public AuthInterceptor(Sessions sessions, MethodPermissions needs, EventLoops loops) {
+        this.sessions = sessions;
+        this.needs = needs;
+        this.loops = loops;
+    }
+
+    /** Returns the session of the current call. */
+    public Session ofCurrentCall() {
+        Session session = SESSION.get();
+        return session == null ? sessions.unauthenticated() : session;
+    }
+
+    /** Returns the session of the current call, or empty if the call did not require authentication. */
+    public Optional<Session> sessionIfAuthenticated() {
+        return Optional.ofNullable(SESSION.get());
+    }
+
+    @Override
+    public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (!sessions.isOn() || needs.allowsAnonymous(method)) {
+            return next.startCall(call, headers);
+        }
+        Credentials credentials = credentials(call.getAttributes(), headers);
+        CompletableFuture<Session> authenticated = sessions.signIn(credentials);
+        Supplier<Listener<Q>> begin = () -> {
+            if (authenticated.isCompletedExceptionally()) {
+                return refuse(
+                        call,
+                        credentials,
+                        authenticated.handle((none, failure) -> failure).join());
+            }
+            Session session = authenticated.join();
+            needs.authorize(method, session);
+            ClientConnections.watchOf(call).ifPresent(ConnectionLoginThrottle::served);
+            sessions.admit(ClientConnections.of(call), credentials, session);
+            return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
+        };
+        if (authenticated.isDone()) {
+            return beginOrRefuse(call, begin);
+        }
+        Context context = Context.current();
+        PendingCall<Q> pending = new PendingCall<>();
+        var unused = authenticated.whenCompleteAsync(
+                (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
+        return pending;
+    }
+
+    private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
+        ClientConnections.watchOf(call)
+                .filter(watch -> !sessions.proxies().contains(peer(call.getAttributes())))
+                .ifPresent(watch -> credentials.authorization().ifPresent(watch::refused));
+        refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
+        return new Listener<>() {};
+    }
+
+    /**
+     * Starts a call after asynchronous authentication. Runs outside gRPC's handler, so it must report failures itself.
+     */
+    private static <Q> void beginLate(ServerCall<Q, ?> call, PendingCall<Q> pending, Supplier<Listener<Q>> begin) {
+        try {
+            pending.begin(() -> beginOrRefuse(call, begin));
+        } catch (RuntimeException e) {
+            StatusMapping.close(call, e);
+        }
+    }
+
+    /** Starts the call's handler. If that fails, closes the call and returns a listener that ignores all events. */
+    private static <Q> Listener<Q> beginOrRefuse(ServerCall<Q, ?> call, Supplier<Listener<Q>> begin) {
+        try {
+            return begin.get();
+        } catch (RuntimeException e) {
+            StatusMapping.close(call, e);
+            return new Listener<>() {};
+        }
+    }
+
+    private Credentials credentials(Attributes attributes, Metadata headers) {
+        return new Credentials(
+                Optional.ofNullable(headers.get(AUTHORIZATION)),
+                certificates(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
+                RequestOrigin.of(sessions.proxies(), peer(attributes), name -> values(headers, name))
+                        .address(),
+                Optional.ofNullable(headers.get(CALLER)));
+    }
+
+    private static String peer(Attributes attributes) {
+        SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return remote instanceof InetSocketAddress inet ? inet.getAddress().getHostAddress() : "";
+    }
+
+    private static List<String> values(Metadata headers, String name) {
+        Iterable<String> values = headers.getAll(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+        return values == null
+                ? List.of()
+                : StreamSupport.stream(values.spliterator(), false).toList();
+    }
+
+    private static List<X509Certificate> certificates(SSLSession session) {
+        if (session == null) {
+            return List.of();
+        }
+        try {
+            Certificate[] chain = session.getPeerCertificates();
+            return Arrays.stream(chain).map(X509Certificate.class::cast).toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * A listener for a call that is still being authenticated. It requests no messages, and buffers the call's events
+     * until the handler has started. Messages sent with the call may arrive while the handler is starting.
+     */
+    private static final class PendingCall<Q> extends Listener<Q> {
+
+        private final Deque<Consumer<Listener<Q>>> events = new ArrayDeque<>();
+
+        /** Null until the handler has started. */
+        private Listener<Q> handler;
+
+        private boolean isOver;
+
+        void begin(Supplier<Listener<Q>> start) {
+            if (isOver) {
+                return;
+            }
+            Listener<Q> started = start.get();
+            for (Consumer<Listener<Q>> event = events.poll(); event != null; event = events.poll()) {
+                event.accept(started);
+            }
+            handler = started;
+        }
+
+        private void tell(Consumer<Listener<Q>> event) {
+            if (handler != null) {
+                event.accept(handler);
+            } else if (!isOver) {
+                events.add(event);
+            }
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            tell(listener -> listener.onMessage(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            tell(Listener::onHalfClose);
+        }
+
+        @Override
+        public void onCancel() {
+            tell(Listener::onCancel);
+            isOver = true;
+        }
+
+        @Override
+        public void onComplete() {
+            tell(Listener::onComplete);
+            isOver = true;
+        }
+
+        @Override
+        public void onReady() {
+            tell(Listener::onReady);
+        }
+    }
+}

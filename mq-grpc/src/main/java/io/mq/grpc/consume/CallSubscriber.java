@@ -1,0 +1,75 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.delivery.Delivery;
+import io.mq.core.delivery.MessageSubscriber;
+import io.mq.core.error.BrokerException;
+import io.mq.proto.Message;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** Delivers messages to an open Subscribe call, as fast as HTTP/2 flow control allows. */
+public final class CallSubscriber implements MessageSubscriber {
+
+    private final ServerCallStreamObserver<Message> call;
+    private final Optional<Executor> socket;
+    private final OutboundFlow outbound;
+    private final LargeMessageTracker large;
+    private final ConsumerThrottle pace;
+
+    /** @param socket the event loop of the call's connection */
+    public CallSubscriber(
+            ServerCallStreamObserver<Message> call,
+            Optional<Executor> socket,
+            OutboundFlow outbound,
+            LargeMessageTracker large,
+            ConsumerThrottle pace) {
+        this.call = call;
+        this.socket = socket;
+        this.outbound = outbound;
+        this.large = large;
+        this.pace = pace;
+    }
+
+    @Override
+    public Optional<Executor> socket() {
+        return socket;
+    }
+
+    @Override
+    public boolean isReady() {
+        return outbound.isFree() && !pace.isPausing() && call.isReady();
+    }
+
+    @Override
+    public boolean isHeldUp() {
+        return outbound.isWaiting();
+    }
+
+    @Override
+    public boolean canAccept(int bytes) {
+        return outbound.tryReserve(bytes);
+    }
+
+    @Override
+    public void deliver(Delivery delivery) {
+        Message message = RecordMessages.toProto(delivery);
+        large.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
+        outbound.send(() -> call.onNext(message));
+        pace.sent(1, delivery.record().remaining());
+    }
+
+    @Override
+    public void end(BrokerException reason) {
+        if (call.isCancelled()) {
+            // The client has disconnected, and the connection's event loop may already have stopped.
+            return;
+        }
+        call.onError(StatusMapping.toException(reason));
+    }
+}

@@ -1,0 +1,395 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.flow.ConsumerCredit;
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.FrameSize;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.ConsumeMessages;
+import io.mq.grpc.wire.RawResponse;
+import io.mq.grpc.wire.StatusMapping;
+
+import static io.mq.core.message.Bounds.invalid;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.PartitionSlice;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.delivery.SubscriberAssignment;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.session.Session;
+import io.mq.grpc.consume.OwnedPartitions.OwnedKey;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.Position;
+import io.mq.proto.Release;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+
+/**
+ * Handles a Consume call in log mode. The call has one subscription per topic, and the subscriptions share the
+ * consumer's credit. Batches are sent while the consumer has credit and the socket is writable. Commits are read even
+ * while sending is paused.
+ *
+ * <p>Thread-safe. Requests arrive on the event loop, and batches on the subscriptions' threads.
+ */
+public final class ConsumeStream implements ConsumeCall.Mode {
+
+    /** The stream stops reading requests when this many responses are pending or have not been read by the consumer. */
+    private static final int ANSWERS_MAX = 1000;
+
+    private final Session session;
+    private final GroupCoordinators coordinators;
+    private final ServerCallStreamObserver<RawResponse> call;
+    private final ConsumeConfig config;
+    private final String client;
+    private final OutboundFlow outbound;
+    private final Optional<Executor> socket;
+    private final Executor loop;
+    private final FrameSize frameSize;
+    private final LargeMessageTracker large = new LargeMessageTracker();
+    private final ConsumerThrottle pace;
+
+    /** The subscriptions by topic. This field and the following ones are guarded by {@code this}. */
+    private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
+
+    private final ConsumerCredit credit = new ConsumerCredit();
+    private final OwnedPartitions owned = new OwnedPartitions();
+    private String group = "";
+
+    /** Null until the {@code init} request arrives. */
+    private MessageSource source;
+
+    private boolean hasEnded;
+    private Future<?> heartbeats = CompletableFuture.completedFuture(null);
+
+    /** The number of requests awaiting a response, plus the responses sent since the send buffer last drained. */
+    private int answersDue;
+
+    private boolean isReading;
+
+    /**
+     * @param client the consumer's address
+     * @param socket the event loop of the call's connection
+     */
+    public ConsumeStream(
+            Session session,
+            GroupCoordinators coordinators,
+            ServerCallStreamObserver<RawResponse> call,
+            ConsumeConfig config,
+            String client,
+            OutboundFlow outbound,
+            Optional<Executor> socket) {
+        this.session = session.longLived(this::fail);
+        this.coordinators = coordinators;
+        this.call = call;
+        this.config = config;
+        this.client = client;
+        this.outbound = outbound;
+        this.socket = socket;
+        this.loop = socket.orElse(Runnable::run);
+        this.frameSize = new FrameSize(outbound::isMemoryShort);
+        this.pace = new ConsumerThrottle(this.session, config.scheduler(), this::resume);
+    }
+
+    /** Starts reading requests. Must be called once, before the call's first message. */
+    synchronized void begin() {
+        call.disableAutoRequest();
+        call.setOnReadyThreshold(ConsumeConfig.READY_BYTES);
+
+        call.setOnCloseHandler(outbound::end);
+        outbound.onAdmitted(() -> loop.execute(this::resume));
+        readOn();
+    }
+
+    /** Requests the next inbound message, unless one is already requested or too many responses are outstanding. */
+    private void readOn() {
+        if (!isReading && !hasEnded && answersDue < ANSWERS_MAX) {
+            isReading = true;
+            call.request(1);
+        }
+    }
+
+    /**
+     * Gives up the call so that another mode can handle it. Returns false if this stream has already started or ended.
+     */
+    synchronized boolean tryStandDown() {
+        if (source != null || hasEnded) {
+            return false;
+        }
+        ended();
+        return true;
+    }
+
+    @Override
+    public synchronized void drained() {
+        outbound.ready();
+        frameSize.drained();
+        large.drained();
+        answersDue = 0;
+        readOn();
+        resume();
+    }
+
+    private synchronized void resume() {
+        subscriptions.values().forEach(Subscription::resume);
+    }
+
+    @Override
+    public synchronized void onNext(ConsumeRequest request) {
+        isReading = false;
+        if (hasEnded) {
+            return;
+        }
+        try {
+            handle(request);
+            readOn();
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void handle(ConsumeRequest request) {
+        if (source == null && !request.hasInit()) {
+            throw invalid("init", "must be the first request of a stream");
+        }
+        switch (request.getRequestCase()) {
+            case INIT -> subscribe(ConsumeMessages.named(request.getInit(), session));
+            case CREDIT -> {
+                credit.add(request.getCredit());
+                resume();
+            }
+            case COMMIT -> commit(request.getCommit());
+            case RELEASE -> release(request.getRelease());
+            case READ -> read(request.getRead());
+            case SETTLE, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+                throw invalid("request", "must be one of init, credit, commit, read and release");
+        }
+    }
+
+    private void subscribe(ConsumeInit init) {
+        if (source != null) {
+            throw invalid("init", "was sent twice; open another stream for other topics");
+        }
+        group = init.getConsumerGroup();
+        source = coordinators.messageSource(session, init, client);
+        for (SubscribeRequest request : ConsumeMessages.requests(init, client)) {
+            subscriptions.put(request.topic(), source.subscribe(request, new TopicSubscriber()));
+        }
+        source.begin(() -> ready(init.getConsumerId()));
+    }
+
+    private synchronized void ready(String consumerId) {
+        if (!hasEnded) {
+            call.onNext(RawResponse.of(ConsumeMessages.ready(consumerId, config.heartbeatInterval(), 0)));
+            heartbeats = config.everyHeartbeat(this::sendHeartbeat);
+        }
+    }
+
+    private void read(Position from) {
+        if (!(source instanceof ShardMessageSource shard)) {
+            throw invalid("read", "is valid only on a per-shard stream, but this stream was opened without init.shard");
+        }
+        answersDue++;
+        shard.read(from);
+    }
+
+    private synchronized void sendHeartbeat() {
+        // Skip the heartbeat if the send buffer is full. The queued data already shows that the server is alive.
+        if (!hasEnded && call.isReady()) {
+            Map<String, Map<PartitionId, Long>> ends = new LinkedHashMap<>();
+            subscriptions.forEach((topic, subscription) -> ends.put(topic, subscription.ends()));
+            call.onNext(ConsumeMessages.heartbeat(ends));
+        }
+    }
+
+    private void commit(ConsumeCommit commit) {
+        answersDue++;
+        CompletableFuture<Committed> committed;
+        try {
+            if (group.isEmpty()) {
+                throw invalid("commit", "requires a consumer_group, but this stream was opened without one");
+            }
+            // A per-shard stream also accepts commits for messages that an earlier stream delivered, so it checks only
+            // the partitions that it is sending in that generation.
+            if (!(source instanceof ShardMessageSource)
+                    || owned.has(new OwnedKey(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
+                owned.requireSent(commit);
+            }
+            committed = source.commit(commit);
+        } catch (BrokerException e) {
+            committed = CompletableFuture.failedFuture(e);
+        }
+        var unused = committed.whenCompleteAsync((response, failure) -> answer(commit, response, failure), loop);
+    }
+
+    private synchronized void answer(ConsumeCommit commit, Committed committed, Throwable failure) {
+        if (hasEnded) {
+            return;
+        }
+        call.onNext(ConsumeMessages.committed(commit, committed, failure));
+        answered();
+    }
+
+    private synchronized void answered() {
+        if (call.isReady()) {
+            answersDue = Math.max(0, answersDue - 1);
+        }
+        readOn();
+    }
+
+    private void release(Release release) {
+        if (source instanceof ShardMessageSource shard) {
+            answersDue++;
+            shard.release(release, this::answered);
+            return;
+        }
+        owned.release(new OwnedKey(release.getTopic(), release.getPartition()), release.getGeneration())
+                .run();
+    }
+
+    private synchronized void releaseLate(OwnedKey key, long generation) {
+        if (!hasEnded) {
+            owned.release(key, generation).run();
+        }
+    }
+
+    /** Receives one topic's batches and sends them on the shared call, using the shared credit. */
+    private final class TopicSubscriber implements Subscriber {
+
+        @Override
+        public boolean isReady() {
+            synchronized (ConsumeStream.this) {
+                return !hasEnded && credit.isLeft() && outbound.isFree() && !pace.isPausing() && call.isReady();
+            }
+        }
+
+        @Override
+        public boolean isHeldUp() {
+            return outbound.isWaiting();
+        }
+
+        @Override
+        public int readBytesMax() {
+            synchronized (ConsumeStream.this) {
+                return (int) Math.max(1, Math.min(credit.bytes(), frameSize.next()));
+            }
+        }
+
+        @Override
+        public Optional<Executor> socket() {
+            return socket;
+        }
+
+        /** Returns false, because gRPC copies the bytes into its own buffers before the send returns. */
+        @Override
+        public boolean keepsBytes() {
+            return false;
+        }
+
+        @Override
+        public PartitionSlice.Taken take(PartitionSlice offered) {
+            synchronized (ConsumeStream.this) {
+                if (hasEnded || !credit.isLeft() || !outbound.isFree() || pace.isPausing()) {
+                    return offered.nothing();
+                }
+                PartitionSlice slice = offered.upTo(credit.messages());
+                int bytes = slice.bytes().remaining();
+                if (!outbound.tryReserve(bytes)) {
+                    return offered.nothing();
+                }
+                PartitionSlice.Taken taken = slice.whole();
+                credit.take(slice.records(), taken.bytes());
+                owned.sent(OwnedKey.of(slice.topic(), slice.partition()), taken.nextOffset());
+                large.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
+                outbound.send(() -> call.onNext(ConsumeMessages.batches(slice)));
+                frameSize.sent(bytes, call.isReady());
+                pace.sent(slice.records(), bytes);
+                return taken;
+            }
+        }
+
+        @Override
+        public void assigned(SubscriberAssignment assignment) {
+            synchronized (ConsumeStream.this) {
+                owned.assigned(OwnedKey.of(assignment.topic(), assignment.partition()), assignment.generation(), assignment.position());
+                if (!hasEnded) {
+                    call.onNext(RawResponse.of(ConsumeMessages.assigned(assignment, List.of())));
+                }
+                if (source instanceof ShardMessageSource) {
+                    answered();
+                }
+            }
+        }
+
+        @Override
+        public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {
+            synchronized (ConsumeStream.this) {
+                OwnedKey key = OwnedKey.of(topic, partition);
+                if (hasEnded || source instanceof ShardMessageSource) {
+                    owned.forget(key);
+                    onReleased.run();
+                    return;
+                }
+                owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> releaseLate(key, generation)));
+                call.onNext(RawResponse.of(ConsumeMessages.revoked(topic, partition, generation)));
+            }
+        }
+
+        @Override
+        public void end(BrokerException reason) {
+            fail(reason);
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        cancelled();
+    }
+
+    /** Ends the subscriptions and the call when the consumer half-closes. */
+    @Override
+    public synchronized void onCompleted() {
+        if (!hasEnded) {
+            ended();
+            call.onCompleted();
+        }
+    }
+
+    @Override
+    public synchronized void cancelled() {
+        outbound.end();
+        if (!hasEnded) {
+            if (!outbound.isReset()) {
+                large.cancelled().ifPresent(last -> source.leftAfter(last));
+            }
+            ended();
+        }
+    }
+
+    private synchronized void fail(Throwable reason) {
+        if (!hasEnded) {
+            ended();
+            if (!call.isCancelled()) {
+                call.onError(StatusMapping.toException(reason));
+            }
+        }
+    }
+
+    private void ended() {
+        hasEnded = true;
+        session.close();
+        heartbeats.cancel(false);
+        owned.end();
+        subscriptions.values().forEach(Subscription::cancel);
+    }
+}

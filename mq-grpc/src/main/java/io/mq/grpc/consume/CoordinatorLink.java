@@ -1,0 +1,218 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.stub.StreamObserver;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Kind;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Position;
+import io.mq.proto.Rejoin;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Maintains the Join call from a proxy member ({@link ProxyMember}) to the group coordinator. Opens a new call whenever the
+ * current one fails or the coordinator moves.
+ *
+ * <p>Confined to the event loop of the proxy member's client, except for {@link #leadershipChanged}.
+ */
+final class CoordinatorLink {
+
+    /** The timeout of the first join. Equals the time that any other call waits for a leader. */
+    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+
+    /** The timeout of a rejoin, long enough for several elections. After that, the client should try another node. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final long RETRY_MILLIS_MIN = 50;
+
+    /** The longest backoff. Well below the time that a new coordinator waits for members to rejoin. */
+    private static final long RETRY_MILLIS_MAX = 400;
+
+    interface Member {
+
+        /** Returns the partitions that the member is reading, with their positions. */
+        List<Position> held();
+
+        void received(ConsumeResponse response);
+
+        /** Called when joining has failed permanently. The link makes no further attempt. */
+        void refused(BrokerException reason);
+    }
+
+    private final GroupCoordinators coordinators;
+    private final Session session;
+    private final ConsumeInit init;
+    private final String client;
+    private final EventLoop loop;
+    private final Member member;
+    private final Leadership leadership;
+
+    /** The current Join call. Null between attempts. */
+    private Call call;
+
+    private long patienceEndNanos = System.nanoTime() + FIRST_PATIENCE.toNanos();
+    private long retryMillis = RETRY_MILLIS_MIN;
+    private boolean hasJoined;
+    private boolean isClosed;
+
+    CoordinatorLink(GroupCoordinators coordinators, Session session, ConsumeInit init, String client, EventLoop loop, Member member) {
+        this.coordinators = coordinators;
+        this.session = session;
+        this.init = init.toBuilder().clearRejoin().build();
+        this.client = client;
+        this.loop = loop;
+        this.member = member;
+        this.leadership = coordinators.of(init);
+    }
+
+    void open() {
+        coordinators.add(this);
+        join();
+    }
+
+    private void join() {
+        if (isClosed || call != null) {
+            return;
+        }
+        Optional<NodeAddresses> other = leadership.otherLeader();
+        if (other.isEmpty() && !leadership.isLeading()) {
+            retry("its shard has no leader");
+            return;
+        }
+        Call next = new Call(other);
+        try {
+            next.requests = coordinators.join(other, session, client, next);
+        } catch (BrokerException e) {
+            fail(e);
+            return;
+        }
+        call = next;
+        send(ConsumeRequest.newBuilder().setInit(hasJoined ? rejoining() : init).build());
+    }
+
+    private ConsumeInit rejoining() {
+        List<Position> held = member.held();
+        // Yield to an existing member with the same id, because the client may have rejoined through another node.
+        ConsumeInit.Builder again =
+                init.toBuilder().setRejoin(Rejoin.newBuilder().addAllHeld(held).setYields(true));
+        // Clear the start position, so that partitions added in the meantime are read from their oldest message.
+        return init.getConsumerGroup().isEmpty() && !held.isEmpty()
+                ? again.clearStart().build()
+                : again.build();
+    }
+
+    /** Sends a request to the coordinator, or drops it if no call is open. A rejoin sends all state that is needed. */
+    void send(ConsumeRequest request) {
+        if (call != null) {
+            call.requests.onNext(request);
+        }
+    }
+
+    /** Reconnects if the coordinator has moved. May be called from any thread. */
+    void leadershipChanged(Leadership changed) {
+        if (changed == leadership) {
+            loop.execute(this::follow);
+        }
+    }
+
+    private void follow() {
+        Optional<NodeAddresses> other = leadership.otherLeader();
+        boolean isKnown = other.isPresent() || leadership.isLeading();
+        if (isKnown && (call == null || !call.node.equals(other))) {
+            hangUp();
+            join();
+        }
+    }
+
+    private void lost(Throwable failure) {
+        hangUp();
+        StatusMapping.fromStatus(failure)
+                .filter(refusal -> refusal.reason().kind() != Kind.UNAVAILABLE)
+                .ifPresentOrElse(this::fail, () -> retry(failure.getMessage()));
+    }
+
+    private void retry(String why) {
+        if (System.nanoTime() - patienceEndNanos > 0) {
+            fail(BrokerException.notLeading(
+                    "the group coordinator of this consumer is unreachable (%s); retry the call".formatted(why)));
+            return;
+        }
+        var unused = loop.schedule(this::join, retryMillis, TimeUnit.MILLISECONDS);
+        retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
+    }
+
+    private void fail(BrokerException reason) {
+        close();
+        member.refused(reason);
+    }
+
+    private void hangUp() {
+        if (call == null) {
+            return;
+        }
+        if (call.isTaken) {
+            patienceEndNanos = System.nanoTime() + PATIENCE.toNanos();
+            retryMillis = RETRY_MILLIS_MIN;
+        }
+        call.requests.onCompleted();
+        call = null;
+    }
+
+    /** Leaves the group. Idempotent. */
+    void close() {
+        isClosed = true;
+        coordinators.remove(this);
+        hangUp();
+    }
+
+    /** One Join call to one coordinator. Its callbacks may run on any thread. */
+    private final class Call implements StreamObserver<ConsumeResponse> {
+
+        /** The coordinator's address, or empty if this node is the coordinator. */
+        private final Optional<NodeAddresses> node;
+
+        private StreamObserver<ConsumeRequest> requests;
+        private boolean isTaken;
+
+        Call(Optional<NodeAddresses> node) {
+            this.node = node;
+        }
+
+        @Override
+        public void onNext(ConsumeResponse response) {
+            whilePresent(() -> {
+                isTaken = true;
+                hasJoined = true;
+                member.received(response);
+            });
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            whilePresent(() -> lost(failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            // Nothing to do. The coordinator completes a call normally only after this node has half-closed it.
+        }
+
+        private void whilePresent(Runnable task) {
+            loop.execute(() -> {
+                if (call == this) {
+                    task.run();
+                }
+            });
+        }
+    }
+}

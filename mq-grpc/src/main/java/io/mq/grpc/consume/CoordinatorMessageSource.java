@@ -1,0 +1,37 @@
+package io.mq.grpc.consume;
+
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.LargeMessage;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The message source for a consumer whose group coordinator is this node, which then delivers all partitions itself.
+ */
+record CoordinatorMessageSource(Session session, String group, String client) implements MessageSource {
+
+    @Override
+    public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
+        return session.subscribe(request, subscriber);
+    }
+
+    @Override
+    public CompletableFuture<Committed> commit(ConsumeCommit commit) {
+        return session.commit(
+                group,
+                commit.getTopic(),
+                commit.getPartition(),
+                commit.getOffset(),
+                commit.getMetadata(),
+                commit.getGeneration());
+    }
+
+    @Override
+    public void leftAfter(LargeMessage message) {
+        LargeMessageTracker.report(message, session.stuckReaders(), group, client);
+    }
+}

@@ -1,0 +1,104 @@
+package io.mq.grpc.consume;
+
+import io.mq.core.broker.group.StuckReaders;
+import io.mq.core.broker.group.StuckReaders.Reader;
+import io.mq.proto.LargeMessage;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Tracks the large messages sent on a call, to detect a client whose receive limit is too low. gRPC clients accept at
+ * most 4 MiB by default. They reset the stream when a larger message starts or finishes arriving, and the server sees
+ * only a cancellation.
+ *
+ * <p>Thread-safe.
+ */
+public final class LargeMessageTracker {
+
+    /** The default receive limit of gRPC clients, such as {@code GrpcUtil.DEFAULT_MAX_MESSAGE_SIZE} in Java. */
+    private static final int DEFAULT_BYTES_MAX = 4 << 20;
+
+    /** A client that rejects a message cancels the call within this time after the message's last byte was sent. */
+    private static final Duration SOON = Duration.ofSeconds(5);
+
+    private static final String ADVICE =
+            "usually because the message exceeds the client's receive limit, which is 4 MiB by default; set"
+                    + " grpc.max_receive_message_length (Python, C++, Node), maxInboundMessageSize (Java),"
+                    + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or skip the message with Seek";
+
+    /** The large message that the client may have rejected, or null if there is none. */
+    private Sent suspect;
+
+    /** A later large message, sent before the client could react to {@link #suspect}. */
+    private Sent next;
+
+    /** Whether {@link #suspect} has been fully written to the socket. The next field holds the time of that write. */
+    private boolean isTaken;
+
+    private long takenNanos;
+
+    private record Sent(String topic, int partition, long offset, int bytes) {}
+
+    /**
+     * Records a message if it is large. Must be called before the message is passed to gRPC.
+     *
+     * @param bytes the message's size on the wire
+     */
+    void sent(String topic, int partition, long offset, int bytes) {
+        if (bytes > DEFAULT_BYTES_MAX) {
+            note(new Sent(topic, partition, offset, bytes));
+        }
+    }
+
+    private synchronized void note(Sent large) {
+        if (suspect == null) {
+            suspect = large;
+        } else {
+            next = large;
+        }
+    }
+
+    /** Called when the send buffer has drained. The client must then have accepted every large message but the last. */
+    public synchronized void drained() {
+        if (next != null) {
+            suspect = next;
+            next = null;
+            isTaken = false;
+        }
+        if (suspect != null && !isTaken) {
+            isTaken = true;
+            takenNanos = System.nanoTime();
+        }
+    }
+
+    /** Returns the large message that may have caused the client to cancel the call. */
+    public synchronized Optional<LargeMessage> cancelled() {
+        return Optional.ofNullable(suspect)
+                .map(sent -> LargeMessage.newBuilder()
+                        .setTopic(sent.topic)
+                        .setPartition(sent.partition)
+                        .setOffset(sent.offset)
+                        .setBytes(sent.bytes)
+                        .setTaken(isTaken && System.nanoTime() - takenNanos >= SOON.toNanos())
+                        .build());
+    }
+
+    /**
+     * Reports the result of {@link #cancelled} to the group coordinator's detector of stuck consumers.
+     *
+     * @param group the consumer's group, or an empty string if it has none
+     * @param client the consumer's address, as {@code host:port}
+     */
+    static void report(LargeMessage last, StuckReaders stuck, String group, String client) {
+        Reader reader = new Reader(
+                group,
+                group.isEmpty() ? client.substring(0, Math.max(0, client.lastIndexOf(':'))) : "",
+                last.getTopic(),
+                last.getPartition());
+        if (last.getTaken()) {
+            stuck.passed(reader);
+        } else {
+            stuck.ended(reader, last.getOffset(), last.getBytes(), ADVICE);
+        }
+    }
+}

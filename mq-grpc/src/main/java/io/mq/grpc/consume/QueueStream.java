@@ -1,0 +1,187 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.flow.ConsumerCredit;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.ConsumeMessages;
+import io.mq.grpc.wire.QueueMessages;
+import io.mq.grpc.wire.RawResponse;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership.LeaveReason;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Settlement;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+
+/** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
+public final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
+    /** The stream stops reading requests when this many settlements are in progress or have unread responses. */
+    private static final int UNANSWERED_MAX = 4000;
+
+    private final ConsumeConfig config;
+    private final String client;
+    private final ConsumerCredit credit = new ConsumerCredit();
+
+    /** Null until the first request arrives. */
+    private ConsumeInit init;
+
+    private Future<?> heartbeats = CompletableFuture.completedFuture(null);
+
+    /** The number of settlements in progress, plus one for each request that carried them. */
+    private int settling;
+
+    /** The number of settlements, counted like {@link #settling}, whose responses may still be in the send buffer. */
+    private int unread;
+
+    private boolean isReading;
+    private boolean isHalfClosed;
+
+    public QueueStream(
+            Session session,
+            ServerCallStreamObserver<RawResponse> call,
+            OutboundFlow outbound,
+            Executor loop,
+            ConsumeConfig config,
+            String client) {
+        super(session, call, outbound, loop, config.scheduler());
+        this.config = config;
+        this.client = client;
+    }
+
+    @Override
+    public void onNext(ConsumeRequest request) {
+        isReading = false;
+        try {
+            if (!hasEnded()) {
+                handle(request);
+                readOn();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void handle(ConsumeRequest request) {
+        switch (request.getRequestCase()) {
+            case INIT -> begin(request.getInit());
+            case CREDIT -> {
+                credit.add(request.getCredit());
+                resume();
+            }
+            case SETTLE -> settle(request.getSettle().getSettlementsList());
+            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+                throw Bounds.invalid("request", "must be one of init, credit and settle when ack_mode is QUEUE");
+        }
+    }
+
+    private void begin(ConsumeInit asked) {
+        ConsumeMessages.require(init == null, "init", "was sent twice; open another stream for another topic");
+        init = ConsumeMessages.named(asked, session);
+        int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
+        join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));
+    }
+
+    private void readOn() {
+        if (!isReading && !hasEnded() && settling + unread < UNANSWERED_MAX) {
+            isReading = true;
+            call.request(1);
+        }
+    }
+
+    private void settle(List<Settlement> settlements) {
+        int weight = 1 + settlements.size();
+        settling += weight;
+        var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
+                .whenCompleteAsync(
+                        (settled, failure) -> {
+                            settling -= weight;
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (!hasEnded()) {
+                                say(ConsumeResponse.newBuilder().setSettled(settled));
+                                unread += call.isReady() ? 0 : weight;
+                                finishIfAnswered();
+                                readOn();
+                            }
+                        },
+                        loop);
+    }
+
+    private void say(ConsumeResponse.Builder response) {
+        call.onNext(RawResponse.of(response.build()));
+    }
+
+    @Override
+    void joined() {
+        call.onNext(RawResponse.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
+        heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
+            if (!hasEnded() && call.isReady()) {
+                call.onNext(ConsumeMessages.heartbeat(Map.of()));
+            }
+        }));
+    }
+
+    @Override
+    long credit() {
+        if (isHalfClosed) {
+            return 0;
+        }
+        if (init.getPrefetch() > 0) {
+            return Long.MAX_VALUE;
+        }
+        return credit.isLeft() ? credit.messages() : 0;
+    }
+
+    @Override
+    void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+        if (!messages.isEmpty()) {
+            credit.take(
+                    messages.size(),
+                    messages.stream()
+                            .mapToLong(leased -> leased.message().record().sizeInBytes())
+                            .sum());
+            say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease())));
+        }
+    }
+
+    @Override
+    public void drained() {
+        super.drained();
+        unread = 0;
+        readOn();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        cancelled();
+    }
+
+    @Override
+    public void onCompleted() {
+        isHalfClosed = true;
+        resume();
+        finishIfAnswered();
+    }
+
+    private void finishIfAnswered() {
+        if (isHalfClosed && settling == 0 && leave(LeaveReason.FINISHED)) {
+            call.onCompleted();
+        }
+    }
+
+    @Override
+    void ended() {
+        heartbeats.cancel(false);
+    }
+}

@@ -1,0 +1,49 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.wire.ConsumeMessages;
+
+import io.mq.core.broker.group.StuckReaders;
+import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.FetchSession;
+import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.Subscriber;
+import io.mq.core.delivery.Subscription;
+import io.mq.proto.ConsumeCommit;
+import io.mq.proto.LargeMessage;
+import io.mq.proto.Position;
+import io.mq.proto.Release;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The message source for a per-shard stream. This node leads the shard and sends the partitions that the consumer
+ * requests.
+ */
+record ShardMessageSource(TopicFetchSessions feeds, StuckReaders stuck, String group, String client) implements MessageSource {
+
+    @Override
+    public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
+        return feeds.open(request, subscriber);
+    }
+
+    void read(Position from) {
+        ConsumeMessages.require(from.getOffset() >= 0, "read.offset", "must not be negative");
+        feeds.of(from.getTopic())
+                .start(new FetchSession.PartitionFetch(
+                        from.getPartition(), from.getGeneration(), from.getOffset(), List.of(), next -> {}));
+    }
+
+    void release(Release release, Runnable onReleased) {
+        feeds.of(release.getTopic()).stop(release.getPartition(), onReleased);
+    }
+
+    @Override
+    public CompletableFuture<Committed> commit(ConsumeCommit commit) {
+        return feeds.commit(commit);
+    }
+
+    @Override
+    public void leftAfter(LargeMessage message) {
+        LargeMessageTracker.report(message, stuck, group, client);
+    }
+}

@@ -1,0 +1,192 @@
+package io.mq.grpc.consume;
+
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.error.BrokerException;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership;
+import io.mq.core.queue.Membership.LeaveReason;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.Worker;
+import io.mq.core.session.Session;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * The base class for streams that deliver leased messages to a queue group worker. Sends one leased batch at a time,
+ * while the socket is writable.
+ *
+ * <p>Confined to the call's event loop, except for the methods of {@link Worker}.
+ */
+abstract class WorkerCall<A> implements Worker {
+    final Session session;
+    final ServerCallStreamObserver<A> call;
+    final Executor loop;
+    private final OutboundFlow outbound;
+    private final ConsumerThrottle pace;
+
+    /** Null until the worker has joined the group. */
+    private Membership membership;
+
+    /** The reason why the worker left. Null while the call is open. */
+    private LeaveReason parting;
+
+    /** The leased batch that is waiting for send memory, or null. */
+    private LeasedBatch waiting;
+
+    /** Whether the dispatcher has handed over a leased batch that has not been passed to gRPC yet. */
+    private volatile boolean isSending;
+
+    private volatile int capacity;
+
+    WorkerCall(
+            Session authenticated,
+            ServerCallStreamObserver<A> call,
+            OutboundFlow outbound,
+            Executor loop,
+            ScheduledExecutorService timer) {
+        this.call = call;
+        this.outbound = outbound;
+        this.loop = loop;
+        this.session = authenticated.longLived(this::end);
+        this.pace = new ConsumerThrottle(session, timer, () -> loop.execute(this::resume));
+        outbound.onAdmitted(() -> loop.execute(this::open));
+    }
+
+    /** Returns the number of further messages that the worker is willing to receive. */
+    abstract long credit();
+
+    abstract void send(List<LeasedMessage> messages, LeasedBatch leasedBatch);
+
+    /** Called when the worker has joined the group, before the first message is sent. */
+    void joined() {}
+
+    void ended() {}
+
+    final void join(WorkRequest request, OptionalInt prefetch) {
+        var unused = session.queues()
+                .join(request, prefetch, this)
+                .whenCompleteAsync(
+                        (taken, failure) -> {
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (hasEnded()) {
+                                taken.leave(parting);
+                            } else {
+                                membership = taken;
+                                joined();
+                                resume();
+                            }
+                        },
+                        loop);
+    }
+
+    final boolean hasEnded() {
+        return parting != null;
+    }
+
+    /**
+     * Recomputes the available credit and wakes the dispatcher if there is any. Call whenever it may have increased.
+     */
+    final void resume() {
+        updateCapacity();
+        if (capacity > 0) {
+            membership.resume();
+        }
+    }
+
+    private void updateCapacity() {
+        boolean isOpen = membership != null && !hasEnded() && outbound.isFree() && !pace.isPausing() && call.isReady();
+        capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
+    }
+
+    void drained() {
+        outbound.ready();
+        resume();
+    }
+
+    @Override
+    public final int availableCredit() {
+        return isSending ? 0 : capacity;
+    }
+
+    @Override
+    public final void take(LeasedBatch leasedBatch) {
+        isSending = true;
+        loop.execute(() -> {
+            waiting = leasedBatch;
+            open();
+        });
+    }
+
+    private void open() {
+        LeasedBatch leasedBatch = waiting;
+        if (leasedBatch == null || !(hasEnded() || outbound.tryReserve(leasedBatch.bytes()))) {
+            return;
+        }
+        waiting = null;
+        if (hasEnded()) {
+            leasedBatch.release();
+            return;
+        }
+        var unused = leasedBatch.open()
+                .whenCompleteAsync(
+                        (messages, failure) -> {
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (hasEnded()) {
+                                leasedBatch.release();
+                            } else {
+                                hand(messages, leasedBatch);
+                            }
+                        },
+                        loop);
+    }
+
+    private void hand(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+        outbound.send(() -> send(messages, leasedBatch));
+        pace.sent(messages.size(), leasedBatch.bytes());
+        // Update the credit before clearing {@code isSending}, so that the dispatcher never sees a stale value.
+        updateCapacity();
+        isSending = false;
+        resume();
+    }
+
+    @Override
+    public final void end(BrokerException reason) {
+        loop.execute(() -> fail(reason));
+    }
+
+    final void fail(Throwable reason) {
+        if (leave(LeaveReason.SENT_AWAY) && !call.isCancelled()) {
+            call.onError(StatusMapping.toException(reason));
+        }
+    }
+
+    public final void cancelled() {
+        outbound.end();
+        leave(LeaveReason.GONE);
+    }
+
+    /** Leaves the group and releases the call's resources. Returns false if the worker has already left. */
+    final boolean leave(LeaveReason how) {
+        if (hasEnded()) {
+            return false;
+        }
+        parting = how;
+        capacity = 0;
+        open();
+        if (membership != null) {
+            membership.leave(how);
+        }
+        session.close();
+        ended();
+        return true;
+    }
+}

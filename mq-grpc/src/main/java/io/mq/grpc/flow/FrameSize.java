@@ -1,0 +1,45 @@
+package io.mq.grpc.flow;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Adapts the number of bytes that a consumer is sent in one response. The size doubles each time the socket drains, and
+ * stays at the minimum while memory for unsent responses is low.
+ *
+ * <p>Not thread-safe. Guarded by the lock of the owning stream.
+ */
+public final class FrameSize {
+
+    /** The initial size, which is already large enough to deliver small messages efficiently. */
+    public static final int MIN = 64 << 10;
+
+    /** Larger responses do not increase throughput, and make other calls wait longer for the socket. */
+    public static final int MAX = 1 << 20;
+
+    private final BooleanSupplier isMemoryShort;
+    private int size = MIN;
+
+    public FrameSize(BooleanSupplier isMemoryShort) {
+        this.isMemoryShort = isMemoryShort;
+    }
+
+    /** Returns the maximum size in bytes of the next response. */
+    public int next() {
+        return isMemoryShort.getAsBoolean() ? MIN : size;
+    }
+
+    /**
+     * Records a sent response. The size grows if the response was at least half full and the socket accepted it at
+     * once.
+     */
+    public void sent(int bytes, boolean isTaken) {
+        if (isTaken && bytes >= size / 2) {
+            drained();
+        }
+    }
+
+    /** Doubles the size. Called when the send buffer has drained. */
+    public void drained() {
+        size = Math.min(MAX, size * 2);
+    }
+}

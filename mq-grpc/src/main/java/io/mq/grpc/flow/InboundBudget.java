@@ -1,0 +1,177 @@
+package io.mq.grpc.flow;
+
+import io.mq.grpc.transport.EndableCall;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.mq.core.memory.MemoryAccount;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Bounds the memory of partially received requests. gRPC buffers each request until it is complete, so many clients
+ * that slowly send large requests could exhaust memory. When the budget is exceeded, the call with the most buffered
+ * bytes fails with RESOURCE_EXHAUSTED. Complete requests are charged to other budgets.
+ *
+ * <p>This class is both a tracer factory, to count the bytes, and an interceptor, to get access to the call.
+ * Thread-safe.
+ */
+public final class InboundBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
+
+    private static final Context.Key<Tracer> TRACER = Context.key("inbound-bytes");
+
+    /** A call with at most this many buffered bytes is never ended to free memory. */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    private final MemoryAccount memory;
+    private final EventLoops loops;
+
+    /** The calls that have more than {@link #SMALL_BYTES} buffered. */
+    private final Set<Tracer> large = ConcurrentHashMap.newKeySet();
+
+    public InboundBudget(MemoryAccount memory, EventLoops loops) {
+        this.memory = memory;
+        this.loops = loops;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new Tracer();
+    }
+
+    @Override
+    public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Tracer tracer = TRACER.get();
+        if (tracer == null) {
+            return next.startCall(call, headers);
+        }
+        EndableCall<Q, A> endable = new EndableCall<>(call);
+        tracer.watch(endable, loops.current());
+        Listener<Q> listener = next.startCall(endable, headers);
+        if (!tracer.isSingleRequest) {
+            return listener;
+        }
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onHalfClose() {
+                // A rejected request must not take effect, because the client will retry it.
+                if (tracer.tryComplete()) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    /** Ends calls, largest first, until memory use is within the budget. */
+    private void makeRoom() {
+        while (memory.used() > memory.limit()) {
+            Optional<Tracer> largest = large.stream().max(Comparator.comparing(tracer -> tracer.pending));
+            if (largest.isEmpty()) {
+                return;
+            }
+            largest.get().end();
+        }
+    }
+
+    /** Counts the bytes of one call's partially received request. */
+    private final class Tracer extends ServerStreamTracer {
+
+        /** The buffered bytes. Written only while holding the lock of {@code this}. */
+        private volatile long pending;
+
+        /** Guarded by {@code this}. */
+        private boolean isEnding;
+
+        /** Whether the call's only request has been passed to the handler. Guarded by {@code this}. */
+        private boolean isComplete;
+
+        /** Whether the method takes a single request, which gRPC holds until the client half-closes. */
+        private boolean isSingleRequest;
+
+        private EndableCall<?, ?> call;
+        private Executor loop;
+
+        @Override
+        public Context filterContext(Context context) {
+            return context.withValue(TRACER, this);
+        }
+
+        void watch(EndableCall<?, ?> endable, Executor itsLoop) {
+            isSingleRequest = endable.getMethodDescriptor().getType().clientSendsOneMessage();
+            call = endable;
+            loop = itsLoop;
+        }
+
+        @Override
+        public void inboundWireSize(long bytes) {
+            add(bytes);
+            if (memory.used() > memory.limit()) {
+                makeRoom();
+            }
+        }
+
+        private synchronized void add(long bytes) {
+            if (isEnding) {
+                return;
+            }
+            if (pending <= SMALL_BYTES && pending + bytes > SMALL_BYTES && call != null) {
+                large.add(this);
+            }
+            pending += bytes;
+            memory.charge(bytes);
+        }
+
+        synchronized boolean tryComplete() {
+            settle();
+            isComplete = !isEnding;
+            return isComplete;
+        }
+
+        /**
+         * Ends the call. Its bytes are released from the budget at once, or more calls would be ended than necessary.
+         */
+        private void end() {
+            synchronized (this) {
+                if (isComplete) {
+                    return;
+                }
+                isEnding = true;
+                settle();
+            }
+            // Close the call in a separate task, because gRPC may be in the middle of reading a request.
+            loop.execute(() -> call.end(StatusMapping.toException(memory.refusal())));
+        }
+
+        @Override
+        public void inboundMessageRead(int number, long wireSize, long size) {
+            if (!isSingleRequest) {
+                settle();
+            }
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            settle();
+        }
+
+        private synchronized void settle() {
+            if (pending > SMALL_BYTES) {
+                large.remove(this);
+            }
+            memory.release(pending);
+            pending = 0;
+        }
+    }
+}

@@ -1,0 +1,330 @@
+package io.mq.grpc.flow;
+
+import io.mq.core.memory.MemoryAccount;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory budget, shared by all calls, for large messages that are being sent. gRPC copies a whole message into its
+ * buffers before the socket accepts any of it. A call waits in a queue if the budget is exhausted. While calls are
+ * waiting, a call that holds memory is ended if its client stops reading. Smaller messages are charged to the
+ * {@link SendBuffers}.
+ *
+ * <p>Connections are served round-robin, one call per turn. A connection is demoted to the lowest priority for a while
+ * after one of its calls was ended for stalling.
+ *
+ * <p>Thread-safe.
+ */
+public final class LargeSendBudget {
+
+    /** How long a client may go without reading while few other calls are waiting for memory. */
+    static final Duration STUCK_MAX = Duration.ofSeconds(10);
+
+    /** How long a client may go without reading while many other calls are waiting for memory. */
+    static final Duration STUCK_MIN = Duration.ofSeconds(2);
+
+    /**
+     * How long a connection has the lowest priority after a call stalled. Limited, so that its other calls do not
+     * starve.
+     */
+    static final Duration DEMOTION = Duration.ofMinutes(1);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    private static final Logger LOG = System.getLogger(LargeSendBudget.class.getName());
+
+    private final MemoryAccount memory;
+    private final LongSupplier nanoTime;
+
+    /** The total size of the waiting messages. This field and the following ones are guarded by {@code this}. */
+    private long waitingBytes;
+
+    /** The calls that hold a reservation, oldest reservation first. */
+    private final Set<SendReservation> holders = new LinkedHashSet<>();
+
+    /** The connections that have waiting calls, in round-robin order. */
+    private final Set<Connection> turns = new LinkedHashSet<>();
+
+    /** The demoted connections that have waiting calls. They are served only while {@link #turns} is empty. */
+    private final Set<Connection> lastTurns = new LinkedHashSet<>();
+
+    private enum State {
+        /** Neither holds nor waits for a reservation. */
+        OUTSIDE,
+        WAITING,
+        /** Holds a reservation, but has not sent the message yet. */
+        ADMITTED,
+        SENDING,
+        ENDED
+    }
+
+    /** @param memory the budget; a message that exceeds the whole budget is admitted when no other is being sent */
+    public LargeSendBudget(MemoryAccount memory, LongSupplier nanoTime) {
+        this.memory = memory;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Creates the wait queue for one connection. The queue does not need to be closed. */
+    Connection connection() {
+        return new Connection();
+    }
+
+    public void startOn(ScheduledExecutorService scheduler) {
+        var unused = scheduler.scheduleWithFixedDelay(
+                this::endStuck, CHECK_INTERVAL.toNanos(), CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Ends calls whose clients have stopped reading, but only as many as the waiting calls need. Runs periodically. */
+    void endStuck() {
+        List<SendReservation> stuck = new ArrayList<>();
+        List<SendReservation> unused = new ArrayList<>();
+        List<SendReservation> admitted;
+        Duration limit;
+        synchronized (this) {
+            if (turns.isEmpty() && lastTurns.isEmpty()) {
+                return;
+            }
+            limit = stuckLimit();
+            long now = nanoTime.getAsLong();
+            long needed = waitingBytes;
+            for (Iterator<SendReservation> oldest = holders.iterator(); needed > 0 && oldest.hasNext(); ) {
+                SendReservation holder = oldest.next();
+                boolean isStuck = now - holder.movedNanos > limit.toNanos();
+                if (isStuck && holder.state == State.ADMITTED) {
+                    unused.add(holder);
+                } else if (isStuck && !holder.isEnding) {
+                    holder.isEnding = true;
+                    stuck.add(holder);
+                    holder.connection.demote(now);
+                }
+                needed -= isStuck || holder.isEnding ? holder.bytes : 0;
+            }
+            List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
+            // A demotion may have moved a smaller message to the head of the queue.
+            admitted = admit();
+        }
+        admitted.forEach(reservation -> reservation.onAdmitted.run());
+        unused.forEach(SendReservation::leave);
+        stuck.forEach(reservation -> reservation.onStuck.run());
+        if (!stuck.isEmpty()) {
+            LOG.log(
+                    Level.INFO,
+                    "Some clients stopped reading a large message for {0} ms while other calls were waiting for memory: ended {1} of their calls",
+                    limit.toMillis(),
+                    stuck.size());
+        }
+    }
+
+    /** Returns how long a client may go without reading. The limit shrinks as the waiting bytes grow. */
+    private Duration stuckLimit() {
+        Duration shared = STUCK_MAX.dividedBy(1 + waitingBytes / memory.limit());
+        return shared.compareTo(STUCK_MIN) < 0 ? STUCK_MIN : shared;
+    }
+
+    /**
+     * Grants reservations in queue order while they fit. The caller must notify the returned calls outside the lock.
+     */
+    private List<SendReservation> admit() {
+        List<SendReservation> admitted = new ArrayList<>();
+        while (!turns.isEmpty() || !lastTurns.isEmpty()) {
+            Connection first = (turns.isEmpty() ? lastTurns : turns).iterator().next();
+            SendReservation next = first.waiting.iterator().next();
+            if (!memory.tryAcquire(next.bytes)) {
+                break;
+            }
+            first.waiting.remove(next);
+            first.queueAgain(first.isDemoted);
+            waitingBytes -= next.bytes;
+            holders.add(next);
+            next.movedNanos = nanoTime.getAsLong();
+            next.state = State.ADMITTED;
+            admitted.add(next);
+        }
+        return admitted;
+    }
+
+    /** The waiting calls of one connection. Guarded by the {@link LargeSendBudget} lock. */
+    final class Connection {
+
+        /** In arrival order. */
+        private final Set<SendReservation> waiting = new LinkedHashSet<>();
+
+        private boolean isDemoted;
+        private long demotedNanos;
+
+        private Connection() {}
+
+        /**
+         * Creates the reservation state for one call, which initially holds no memory.
+         *
+         * @param onAdmitted runs on any thread when a pending reservation is granted
+         * @param onStuck runs on any thread to end the call immediately; the call must then invoke {@link SendReservation#end}
+         */
+        SendReservation newReservation(Runnable onAdmitted, Runnable onStuck) {
+            return new SendReservation(this, onAdmitted, onStuck);
+        }
+
+        private void add(SendReservation reservation) {
+            waiting.add(reservation);
+            queue().add(this);
+            if (isDemoted) {
+                restoreIfDue(nanoTime.getAsLong());
+            }
+        }
+
+        private boolean remove(SendReservation reservation) {
+            boolean wasWaiting = waiting.remove(reservation);
+            if (waiting.isEmpty()) {
+                queue().remove(this);
+            }
+            return wasWaiting;
+        }
+
+        private void demote(long now) {
+            demotedNanos = now;
+            queueAgain(true);
+        }
+
+        private void restoreIfDue(long now) {
+            if (now - demotedNanos > DEMOTION.toNanos()) {
+                queueAgain(false);
+            }
+        }
+
+        /** Moves this connection to the end of the normal or the demoted queue, or removes it if no call is waiting. */
+        private void queueAgain(boolean asDemoted) {
+            queue().remove(this);
+            isDemoted = asDemoted;
+            if (!waiting.isEmpty()) {
+                queue().add(this);
+            }
+        }
+
+        private Set<Connection> queue() {
+            return isDemoted ? lastTurns : turns;
+        }
+    }
+
+    /** The reservation state of one call. A call reserves memory for one message at a time. */
+    final class SendReservation {
+
+        private final Connection connection;
+        private final Runnable onAdmitted;
+        private final Runnable onStuck;
+
+        /** Written only while holding the {@link LargeSendBudget} lock. */
+        private volatile State state = State.OUTSIDE;
+
+        /**
+         * The bytes reserved or requested. This field and the following ones are guarded by the {@link LargeSendBudget} lock.
+         */
+        private int bytes;
+
+        /** The time of the call's last progress: the grant, the start of the send or a read by the client. */
+        private long movedNanos;
+
+        private boolean isEnding;
+
+        private SendReservation(Connection connection, Runnable onAdmitted, Runnable onStuck) {
+            this.connection = connection;
+            this.onAdmitted = onAdmitted;
+            this.onStuck = onStuck;
+        }
+
+        /** Returns whether the call is waiting for a reservation. */
+        boolean isWaiting() {
+            return state == State.WAITING;
+        }
+
+        /** Returns whether the call holds a reservation that it has not used yet. */
+        boolean isAdmitted() {
+            return state == State.ADMITTED;
+        }
+
+        /** Returns whether the reserved message is still being written to the socket. */
+        boolean isSending() {
+            return state == State.SENDING;
+        }
+
+        /** Reserves memory for a message and returns true. If none is available, queues the call and returns false. */
+        boolean enter(int messageBytes) {
+            List<SendReservation> admitted;
+            synchronized (LargeSendBudget.this) {
+                if (state == State.ENDED || (state == State.ADMITTED && bytes >= messageBytes)) {
+                    return state == State.ADMITTED;
+                }
+                remove();
+                bytes = messageBytes;
+                waitingBytes += messageBytes;
+                connection.add(this);
+                state = State.WAITING;
+                admitted = admit();
+            }
+            boolean isAdmitted = admitted.remove(this);
+            admitted.forEach(reservation -> reservation.onAdmitted.run());
+            return isAdmitted;
+        }
+
+        /** Records that the call has started to send the reserved message. */
+        void sending() {
+            synchronized (LargeSendBudget.this) {
+                if (state == State.ENDED) {
+                    return;
+                }
+                if (holders.add(this)) {
+                    // The reservation was just reclaimed as unused, so charge it again.
+                    memory.charge(bytes);
+                }
+                movedNanos = nanoTime.getAsLong();
+                state = State.SENDING;
+            }
+        }
+
+        /** Records that the client has read part of the message. */
+        void moved() {
+            synchronized (LargeSendBudget.this) {
+                movedNanos = nanoTime.getAsLong();
+            }
+        }
+
+        /** Releases the reservation, because the message has been written to the socket or will not be sent. */
+        void leave() {
+            leave(State.OUTSIDE);
+        }
+
+        /** Releases any reservation permanently, because the call has ended. */
+        void end() {
+            leave(State.ENDED);
+        }
+
+        private void leave(State next) {
+            List<SendReservation> admitted;
+            synchronized (LargeSendBudget.this) {
+                if (state == State.ENDED) {
+                    return;
+                }
+                remove();
+                state = next;
+                admitted = admit();
+            }
+            admitted.forEach(reservation -> reservation.onAdmitted.run());
+        }
+
+        private void remove() {
+            if (holders.remove(this)) {
+                memory.release(bytes);
+            } else if (connection.remove(this)) {
+                waitingBytes -= bytes;
+            }
+        }
+    }
+}

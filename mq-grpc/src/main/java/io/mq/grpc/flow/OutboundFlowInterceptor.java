@@ -1,0 +1,105 @@
+package io.mq.grpc.flow;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * An interceptor that gives each call an {@link OutboundFlow} and charges its responses to the {@link SendBuffers}. Frequent
+ * calls with small responses are exempt. gRPC does not expose a call's Netty channel, so this class is also a handler
+ * in the listening channel, where it records each accepted connection.
+ */
+@Sharable
+public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter implements ServerInterceptor {
+
+    private static final Context.Key<OutboundFlow> OUTBOUND_FLOW = Context.key("outlet");
+
+    /** Frequent calls with small responses. A publish stream bounds its own results by pausing its reads. */
+    private static final Set<String> SMALL_ANSWERS = Set.of(
+            MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName());
+
+    private record Ends(SocketAddress local, SocketAddress remote) {}
+
+    private final LargeSendBudget budget;
+    private final SendBuffers buffers;
+    private final Map<Ends, ClientStreams> connections = new ConcurrentHashMap<>();
+
+    public OutboundFlowInterceptor(LargeSendBudget budget, SendBuffers buffers) {
+        this.buffers = buffers;
+        this.budget = budget;
+    }
+
+    /** Returns the outbound flow control of the current call. */
+    public static OutboundFlow ofCurrentCall() {
+        return OUTBOUND_FLOW.get();
+    }
+
+    /** Wraps a factory of listening channels, so that this handler records the connections that they accept. */
+    public ChannelFactory<ServerChannel> applyTo(ChannelFactory<? extends ServerChannel> channels) {
+        return () -> {
+            ServerChannel channel = channels.newChannel();
+            channel.pipeline().addFirst(this);
+            return channel;
+        };
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        Channel connection = (Channel) accepted;
+        Ends ends = new Ends(connection.localAddress(), connection.remoteAddress());
+        ClientStreams streams = new ClientStreams(connection, budget.connection());
+        connections.put(ends, streams);
+        connection.closeFuture().addListener(closed -> connections.remove(ends, streams));
+        context.fireChannelRead(connection);
+    }
+
+    @Override
+    public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (SMALL_ANSWERS.contains(call.getMethodDescriptor().getFullMethodName())) {
+            return next.startCall(call, headers);
+        }
+        OutboundFlow outbound = outboundFlow(call);
+        SendBuffers.Call<Q, A> charged = buffers.charge(call, outbound, OpenCalls.sentBytesOfCurrentCall());
+        return charged.listenedToBy(
+                Contexts.interceptCall(Context.current().withValue(OUTBOUND_FLOW, outbound), charged, headers, next));
+    }
+
+    /** Returns the Netty channel of a connection, or empty if the connection is closed. */
+    public Optional<Channel> socket(Attributes transport) {
+        return Optional.ofNullable(streams(transport)).map(ClientStreams::socket);
+    }
+
+    private ClientStreams streams(Attributes transport) {
+        return connections.get(new Ends(
+                transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    }
+
+    private OutboundFlow outboundFlow(ServerCall<?, ?> call) {
+        ClientStreams streams = streams(call.getAttributes());
+        // If the connection is already closed, gRPC ends the call and there is no stream to reset.
+        return streams == null
+                ? new OutboundFlow(budget.connection(), buffers, call, () -> {})
+                : streams.open(reset -> new OutboundFlow(streams.budget(), buffers, call, reset));
+    }
+}

@@ -1,0 +1,127 @@
+package io.mq.grpc.forward;
+
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestAddress;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.mq.core.broker.Broker;
+import java.io.InputStream;
+import java.util.concurrent.Executor;
+
+/**
+ * Routes a call by its first request, for example by the consumer group that the request names. This listener reads the
+ * first request, selects the serving node, and then hands over both the call and the request.
+ *
+ * <p>Confined to the event loop of the caller's connection.
+ */
+final class AddressedCall extends ServerCall.Listener<InputStream> {
+
+    private final ServerMethodDefinition<?, ?> method;
+    private final ServerCall<InputStream, InputStream> caller;
+    private final Metadata headers;
+    private final Forwarding forwarding;
+    private final Broker broker;
+    private final Executor loop;
+
+    /** Serves or forwards the call. Null until the call has been routed. */
+    private ForwardedCall call;
+
+    /** Whether the caller has half-closed, which may happen before the call has been routed. */
+    private boolean isHalfClosed;
+
+    private boolean isGone;
+
+    AddressedCall(
+            ServerMethodDefinition<?, ?> method,
+            ServerCall<InputStream, InputStream> caller,
+            Metadata headers,
+            Forwarding forwarding,
+            Broker broker,
+            Executor loop) {
+        this.method = method;
+        this.caller = caller;
+        this.headers = headers;
+        this.forwarding = forwarding;
+        this.broker = broker;
+        this.loop = loop;
+    }
+
+    /**
+     * Requests the first message in a later task, because gRPC must register this listener before it can deliver one.
+     */
+    void begin() {
+        loop.execute(() -> caller.request(1));
+    }
+
+    @Override
+    public void onMessage(InputStream message) {
+        if (call != null) {
+            call.onMessage(message);
+            return;
+        }
+        InputStream first = RawBytes.kept(message);
+        RequestAddress address =
+                RequestAddress.of(method.getMethodDescriptor().getFullMethodName(), RawBytes.peek(first));
+        if (address.isKnownTo(broker)) {
+            start(address, first);
+            return;
+        }
+        // Catch up before routing, because another node may already have confirmed that the topic or group exists.
+        Context context = Context.current();
+        var unused =
+                broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);
+    }
+
+    private void start(RequestAddress address, InputStream first) {
+        if (isGone) {
+            return;
+        }
+        try {
+            startWhereItBelongs(address, first);
+        } catch (RuntimeException e) {
+            StatusMapping.close(caller, e);
+        }
+    }
+
+    private void startWhereItBelongs(RequestAddress address, InputStream first) {
+        call = forwarding.start(method, caller, headers, address.server(broker), first);
+        if (isHalfClosed) {
+            call.onHalfClose();
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        isHalfClosed = true;
+        if (call != null) {
+            call.onHalfClose();
+        }
+    }
+
+    @Override
+    public void onCancel() {
+        isGone = true;
+        if (call != null) {
+            call.onCancel();
+        }
+    }
+
+    @Override
+    public void onComplete() {
+        isGone = true;
+        if (call != null) {
+            call.onComplete();
+        }
+    }
+
+    @Override
+    public void onReady() {
+        if (call != null) {
+            call.onReady();
+        }
+    }
+}

@@ -1,0 +1,397 @@
+package io.mq.grpc.forward;
+
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestAddress;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.mq.core.session.Session;
+import io.mq.proto.MessageQueueServiceGrpc;
+import java.io.InputStream;
+import java.util.concurrent.Executor;
+
+/**
+ * Proxies one call to the leader, relaying requests and responses unchanged. No further request is read from the caller
+ * until the call has reached the leader, so until then the call can be restarted at a different node. If this node
+ * becomes the leader in the meantime, it serves the call itself.
+ *
+ * <p>Confined to the event loop of the caller's connection.
+ */
+final class ForwardedCall extends ServerCall.Listener<InputStream> {
+
+    private final ServerMethodDefinition<?, ?> method;
+    private final ServerCall<InputStream, InputStream> caller;
+    private final Metadata headers;
+    private final Session session;
+    private final Context context = Context.current();
+    private final Forwarding forwarding;
+    private final LeaderConnection connection;
+    private final Executor loop;
+    private final ForwardedMessages requests;
+
+    /** The request that was read to route the call. Null if none was read, or once it has been handed over. */
+    private InputStream first;
+
+    /** The outgoing call to the leader. Null while no leader is known. */
+    private OutgoingCall outgoing;
+
+    /** Null unless this node serves the call itself. */
+    private RawCall.Reading<?> here;
+
+    /** Whether the request stream is half-closed, so that no more requests follow. */
+    private boolean isHalfClosed;
+
+    /** The error to report instead of OK after {@link #endLater} has half-closed the outgoing call. Otherwise null. */
+    private StatusRuntimeException endReason;
+
+    /** Whether an attempt has already failed before it reached the leader. Only one such failure is retried. */
+    private boolean hasMissed;
+
+    /** Whether this is a {@code Consume} call whose first request has not been forwarded yet. */
+    private boolean awaitsInit;
+
+    /** Whether this is a queue group stream. A half-close would release the leases that the worker is still using. */
+    private boolean holdsLeases;
+
+    private boolean hasEnded;
+
+    /**
+     * Must be called on the event loop of the caller's connection, in the call's gRPC context.
+     *
+     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     *     been read
+     */
+    ForwardedCall(
+            ServerMethodDefinition<?, ?> method,
+            ServerCall<InputStream, InputStream> caller,
+            Metadata headers,
+            Session session,
+            Forwarding forwarding,
+            LeaderConnection connection,
+            InputStream first) {
+        this.method = method;
+        this.caller = caller;
+        this.headers = headers;
+        this.forwarding = forwarding;
+        this.connection = connection;
+        this.loop = connection.loop();
+        this.requests = new Requests();
+        this.first = first;
+        this.awaitsInit = method.getMethodDescriptor()
+                .getFullMethodName()
+                .equals(MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName());
+        this.session = caller.getMethodDescriptor().getType() == MethodType.UNARY
+                ? session
+                : session.longLived(reason -> loop.execute(() -> endNow(StatusMapping.toException(reason))));
+    }
+
+    MethodDescriptor<?, ?> method() {
+        return method.getMethodDescriptor();
+    }
+
+    /** Returns the link to the node that the call is forwarded to, or null if no leader is known. */
+    LeaderConnection.Link link() {
+        return outgoing == null ? null : outgoing.link;
+    }
+
+    /** Starts the call at the given node, cancelling any earlier attempt. */
+    void passOn(LeaderConnection.Link link) {
+        giveUpAttempt();
+        context.run(() -> outgoing = new OutgoingCall(link));
+        outgoing.start();
+    }
+
+    /** Cancels the current attempt, if any. The attempt must not have reached its node yet. */
+    void giveUpAttempt() {
+        if (outgoing != null) {
+            ClientCall<InputStream, InputStream> call = outgoing.call;
+            outgoing = null;
+            call.cancel("the leader has changed", null);
+        }
+    }
+
+    /** Serves the call on this node. The call must not have reached another node. */
+    void serveHere() {
+        giveUpAttempt();
+        context.run(() -> {
+            here = RawCall.start(method, caller, headers);
+            tellHere();
+        });
+    }
+
+    private void tellHere() {
+        InputStream given = first;
+        first = null;
+        if (given != null) {
+            here.onMessage(given);
+        }
+        if (isHalfClosed) {
+            here.onHalfClose();
+        }
+        here.begin(given == null ? 0 : 1);
+        if (caller.isReady()) {
+            here.onReady();
+        }
+    }
+
+    /**
+     * Ends the call gracefully with the given error. A stream of requests is half-closed first, so that the leader can
+     * respond to the requests that it has received. Server-streaming calls and queue group streams end immediately.
+     * Unary calls are left to complete.
+     */
+    void endLater(StatusRuntimeException reason) {
+        MethodType type = caller.getMethodDescriptor().getType();
+        if (type == MethodType.SERVER_STREAMING || (holdsLeases && !isHalfClosed)) {
+            endNow(reason);
+        } else if (type != MethodType.UNARY && !hasEnded && !isHalfClosed) {
+            endReason = reason;
+            isHalfClosed = true;
+            requests.stop();
+            outgoing.call.halfClose();
+        }
+    }
+
+    /** Ends the call immediately with the given error, and cancels the outgoing call if there is one. */
+    void endNow(StatusRuntimeException reason) {
+        if (!hasEnded) {
+            ended();
+            StatusMapping.close(caller, reason);
+        }
+    }
+
+    private void ended() {
+        hasEnded = true;
+        session.close();
+        connection.ended(this);
+        requests.stop();
+        requests.release();
+        if (outgoing != null && !outgoing.isClosed) {
+            outgoing.call.cancel("the original call has ended", null);
+        }
+    }
+
+    @Override
+    public void onMessage(InputStream message) {
+        if (here != null) {
+            here.onMessage(message);
+            return;
+        }
+        if (hasEnded || endReason != null) {
+            return;
+        }
+        InputStream request = awaitsInit ? noteInit(message) : message;
+        if (!requests.handOver(request, RawBytes.length(request))) {
+            endNow(StatusMapping.toException(forwarding.memory().refusal()));
+        }
+    }
+
+    private InputStream noteInit(InputStream message) {
+        InputStream init = RawBytes.kept(message);
+        awaitsInit = false;
+        holdsLeases = RequestAddress.beginsQueueStream(RawBytes.peek(init));
+        return init;
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (here != null) {
+            here.onHalfClose();
+            return;
+        }
+        boolean isFirst = !isHalfClosed;
+        isHalfClosed = true;
+        if (isFirst && !hasEnded && outgoing != null && outgoing.isReached) {
+            outgoing.call.halfClose();
+        }
+    }
+
+    @Override
+    public void onCancel() {
+        gone();
+        if (here != null) {
+            here.onCancel();
+        }
+    }
+
+    @Override
+    public void onComplete() {
+        gone();
+        if (here != null) {
+            here.onComplete();
+        }
+    }
+
+    /** Releases the call's resources after the call has completed or the caller has cancelled it. */
+    private void gone() {
+        if (!hasEnded) {
+            ended();
+        }
+    }
+
+    @Override
+    public void onReady() {
+        if (here != null) {
+            here.onReady();
+        } else if (outgoing != null && !hasEnded) {
+            outgoing.askForAnswer();
+        }
+    }
+
+    /** Relays the caller's requests to the leader. */
+    private final class Requests extends ForwardedMessages {
+
+        Requests() {
+            super(forwarding.memory(), forwarding.metrics(), loop);
+        }
+
+        @Override
+        boolean isReceiverReady() {
+            return !hasEnded && outgoing != null && outgoing.isReached && outgoing.call.isReady();
+        }
+
+        @Override
+        void ask() {
+            caller.request(1);
+        }
+
+        @Override
+        void send(InputStream message) {
+            outgoing.call.sendMessage(message);
+        }
+    }
+
+    /** One attempt to make the outgoing call to the leader. Relays the leader's responses to the caller. */
+    private final class OutgoingCall extends ClientCall.Listener<InputStream> {
+
+        private final LeaderConnection.Link link;
+        private final ClientCall<InputStream, InputStream> call;
+
+        /** Whether the next response has been requested but has not arrived yet. */
+        private boolean isAnswerAsked;
+
+        /** Whether the leader may have received the call. */
+        private boolean isReached;
+
+        private boolean isClosed;
+
+        OutgoingCall(LeaderConnection.Link link) {
+            this.link = link;
+            this.call = link.channel()
+                    .newCall(
+                            RawBytes.forwarded(method.getMethodDescriptor()),
+                            CallOptions.DEFAULT.withWaitForReady().withExecutor(connection::run));
+        }
+
+        void start() {
+            Metadata copy = new Metadata();
+            copy.merge(headers);
+            forwarding.sign(copy, session, ClientAddress.ofCall(context));
+            call.start(this, copy);
+            askForAnswer();
+        }
+
+        /**
+         * Starts relaying requests once the call has a stream on a connection to the leader. Repeated calls do nothing.
+         */
+        private void reached() {
+            if (isReached) {
+                return;
+            }
+            isReached = true;
+            connection.reached(ForwardedCall.this);
+            forwarding.metrics().call();
+            passFirst();
+            if (isOver()) {
+                return;
+            }
+            if (isHalfClosed) {
+                call.halfClose();
+            } else {
+                requests.flow();
+            }
+        }
+
+        private void passFirst() {
+            if (first != null) {
+                InputStream message = first;
+                first = null;
+                ForwardedCall.this.onMessage(message);
+            }
+        }
+
+        private boolean isOver() {
+            return hasEnded || outgoing != this;
+        }
+
+        @Override
+        public void onReady() {
+            if (!isOver()) {
+                reached();
+                requests.flow();
+            }
+        }
+
+        @Override
+        public void onHeaders(Metadata itsHeaders) {
+            if (!isOver()) {
+                reached();
+                caller.sendHeaders(itsHeaders);
+            }
+        }
+
+        @Override
+        public void onMessage(InputStream message) {
+            if (!isOver()) {
+                isAnswerAsked = false;
+                forwarding.metrics().bytes(RawBytes.length(message));
+                caller.sendMessage(message);
+                askForAnswer();
+            }
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            isClosed = true;
+            if (isOver()) {
+                return;
+            }
+            if (!isReached && !hasMissed && status.getCode() == Code.UNAVAILABLE) {
+                hasMissed = true;
+                outgoing = null;
+                connection.again(ForwardedCall.this);
+                return;
+            }
+            if (LeaderConnection.Link.isLoss(status, trailers)) {
+                endNow(link.lost(method(), status.getDescription()));
+                return;
+            }
+            ended();
+            if (endReason != null && status.isOk()) {
+                StatusMapping.close(caller, endReason);
+            } else {
+                caller.close(status, trailers);
+            }
+        }
+
+        /**
+         * Requests the next response if the caller is ready. Only one response at a time waits for the caller's socket,
+         * and it is charged to the {@code SendBuffers} like any other response.
+         */
+        private void askForAnswer() {
+            if (!isAnswerAsked && !isOver() && caller.isReady()) {
+                isAnswerAsked = true;
+                call.request(1);
+            }
+        }
+    }
+}

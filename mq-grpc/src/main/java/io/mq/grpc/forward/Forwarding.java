@@ -1,0 +1,279 @@
+package io.mq.grpc.forward;
+
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.transport.TlsDetection;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestParsing;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.Attributes;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.metrics.ForwardingCounters;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.session.Session;
+import io.mq.core.tls.NodeDialing;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
+import java.io.Closeable;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Forwards calls to the leader of the relevant shard, message by message and without parsing them. While no leader is
+ * known, a call waits for a short time and its requests are not read. A call is forwarded at most once. If the
+ * receiving node is not the leader either, the call fails with an error that asks the client to retry.
+ *
+ * <p>Thread-safe.
+ */
+public final class Forwarding extends ServerTransportFilter implements Closeable {
+
+    /** The header that marks a call as forwarded. Its value is the id of the forwarding node. */
+    public static final Metadata.Key<String> FORWARDED_BY =
+            Metadata.Key.of("mq-forwarded-by", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The header that carries the original client's address, as {@code host:port}. */
+    static final Metadata.Key<String> FORWARDED_FOR =
+            Metadata.Key.of("mq-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Attributes.Key<LeaderConnections> CONNECTIONS = Attributes.Key.create("leader-connections");
+
+    /**
+     * The maximum number of calls, over all clients, that may wait for a leader. HTTP/2 limits each call's unread data
+     * to the stream window of 1 MiB, and few calls come close to that.
+     */
+    private static final int WAITING_MAX = 2_000;
+
+    /**
+     * The flow control window of a forwarded call, which bounds the responses that this node buffers for a slow client.
+     * It allows 100 MB/s when the leader is 1 ms away.
+     */
+    private static final int WINDOW_BYTES = 128 << 10;
+
+    /** Large enough for the error details in a call's trailers. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
+    /** The shortest keepalive interval that gRPC allows. The cluster usually detects a hung leader sooner. */
+    private static final long KEEPALIVE_SECONDS = 10;
+
+    private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
+
+    /**
+     * An idle connection to the leader is closed after this time, because a client that rarely calls does not need it.
+     */
+    private static final long IDLE_SECONDS = 60;
+
+    private static final long CLOSE_MILLIS_MAX = 1_000;
+
+    private static final Duration BUSY_RETRY = Duration.ofMillis(100);
+
+    private final Broker broker;
+    private final String nodeId;
+    private final ForwardingCounters metrics;
+    private final AuthInterceptor calls;
+    private final EventLoops loops;
+    private final Optional<SslContext> tls;
+    private final ThreadPoolExecutor lookups = lookups();
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    /** The leader connections of all clients that have had a call forwarded. */
+    private final Set<LeaderConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /** @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates */
+    public Forwarding(Broker broker, AuthInterceptor calls, EventLoops loops, Optional<NodeDialing> dialing) {
+        this.broker = broker;
+        this.nodeId = broker.status().nodeId();
+        this.metrics = broker.status().counters().forwarded();
+        this.calls = calls;
+        this.loops = loops;
+        this.tls = dialing.map(TlsDetection::context);
+        broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
+    }
+
+    private void changed(Leadership leadership) {
+        connections.stream()
+                .filter(connection -> connection.leadership() == leadership)
+                .forEach(connection -> connection.loop().execute(connection::leadershipChanged));
+    }
+
+    /** Creates the executor for DNS lookups, which may block for a long time. Its thread exits when idle. */
+    private static ThreadPoolExecutor lookups() {
+        ThreadPoolExecutor lookups =
+                new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "mq-grpc-lookup");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        lookups.allowCoreThreadTimeOut(true);
+        return lookups;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes transport) {
+        return transport.toBuilder()
+                .set(CONNECTIONS, new LeaderConnections(this, loops.near()))
+                .build();
+    }
+
+    @Override
+    public void transportTerminated(Attributes transport) {
+        LeaderConnections ofClient = transport == null ? null : transport.get(CONNECTIONS);
+        if (ofClient != null) {
+            ofClient.run(() -> ofClient.all().forEach(this::close));
+        }
+    }
+
+    private void close(LeaderConnection connection) {
+        if (connections.remove(connection)) {
+            connection.close();
+        }
+    }
+
+    /** Returns a variant of the method that forwards each call to the leader of the catalog's shard. */
+    ServerMethodDefinition<?, ?> of(ServerMethodDefinition<?, ?> method) {
+        return raw(method, (call, headers) -> start(method, call, headers, broker.leadership(), null));
+    }
+
+    /** Returns a variant of the method that routes each call by its first request. */
+    ServerMethodDefinition<?, ?> addressed(ServerMethodDefinition<?, ?> method) {
+        return raw(method, (call, headers) -> {
+            AddressedCall addressed = new AddressedCall(method, call, headers, this, broker, loops.current());
+            addressed.begin();
+            return addressed;
+        });
+    }
+
+    private static ServerMethodDefinition<?, ?> raw(
+            ServerMethodDefinition<?, ?> method, ServerCallHandler<InputStream, InputStream> handler) {
+        return RequestParsing.of(ServerMethodDefinition.create(RawBytes.received(method.getMethodDescriptor()), handler));
+    }
+
+    /**
+     * Starts a call at the leader of a shard, which may be this node.
+     *
+     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     *     been read
+     */
+    ForwardedCall start(
+            ServerMethodDefinition<?, ?> method,
+            ServerCall<InputStream, InputStream> caller,
+            Metadata headers,
+            Leadership leadership,
+            InputStream first) {
+        LeaderConnection connection = caller.getAttributes().get(CONNECTIONS).to(leadership);
+        ForwardedCall call = new ForwardedCall(method, caller, headers, calls.ofCurrentCall(), this, connection, first);
+        String from = headers.get(FORWARDED_BY);
+        if (from != null && !leadership.isLeading()) {
+            call.endNow(StatusMapping.toException(BrokerException.notLeading(
+                    "this node is not the leader, or not yet, but node '%s' forwarded the call to it; retry the call"
+                            .formatted(from))));
+            return call;
+        }
+        // Register the connection before looking up the leader, so that it misses no leader change.
+        connections.add(connection);
+        connection.begin(call);
+        return call;
+    }
+
+    public ManagedChannel connect(NodeAddresses node, EventLoop loop) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + node.grpc());
+        return tls.filter(context -> node.takesTls())
+                .map(builder::sslContext)
+                .orElseGet(builder::usePlaintext)
+                .proxyDetector(target -> null)
+                .directExecutor()
+                .offloadExecutor(lookups)
+                .eventLoopGroup(loop)
+                .channelFactory(loops.clients())
+                .flowControlWindow(WINDOW_BYTES)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .maxInboundMetadataSize(HEADER_BYTES_MAX)
+                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+                .disableRetry()
+                .build();
+    }
+
+    /** Adds the caller's identity and address, and this node's id, to the headers of a call to another node. */
+    public void sign(Metadata headers, Session session, Optional<String> client) {
+        session.forwardedCaller().ifPresent(who -> {
+            headers.discardAll(AuthInterceptor.AUTHORIZATION);
+            headers.discardAll(AuthInterceptor.CALLER);
+            headers.put(AuthInterceptor.CALLER, who);
+        });
+        headers.put(FORWARDED_BY, nodeId);
+        client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
+    }
+
+    String nodeId() {
+        return nodeId;
+    }
+
+    ForwardingCounters metrics() {
+        return metrics;
+    }
+
+    /** Returns the memory budget, shared by all calls, for forwarded requests that are still in send buffers. */
+    MemoryAccount memory() {
+        return broker.memory().account(Share.FORWARDING);
+    }
+
+    /**
+     * Counts one more call as waiting for a leader, or returns false if too many are waiting. After a successful call,
+     * {@link #waitIsOver} must be called.
+     */
+    boolean tryWait() {
+        if (waiting.incrementAndGet() <= WAITING_MAX) {
+            return true;
+        }
+        waiting.decrementAndGet();
+        return false;
+    }
+
+    void waitIsOver() {
+        waiting.decrementAndGet();
+    }
+
+    StatusRuntimeException busy() {
+        return StatusMapping.toException(
+                BrokerException.of(Reason.BROKER_BUSY, "too many calls are waiting for the leader; retry later")
+                        .retryAfter(BUSY_RETRY));
+    }
+
+    /** Starts the shutdown. Rejects waiting calls, and ends forwarded streams after their outstanding responses. */
+    public void endAll() {
+        StatusRuntimeException reason =
+                StatusMapping.toException(BrokerException.shuttingDown("use another node, or retry after this node restarts"));
+        connections.forEach(connection -> connection.run(() -> connection.endAll(reason)));
+    }
+
+    /** Ends all remaining forwarded calls immediately. */
+    @Override
+    public void close() {
+        connections.forEach(
+                connection -> connection.loop().submit(connection::close).awaitUninterruptibly(CLOSE_MILLIS_MAX));
+        connections.clear();
+        lookups.shutdownNow();
+    }
+}

@@ -1,0 +1,283 @@
+package io.mq.grpc.forward;
+
+import io.mq.grpc.wire.StatusMapping;
+
+import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Forwards the calls of one client connection to one shard's leader, over a dedicated connection. The leader limits
+ * calls and resets per connection, so on a shared connection one client could use up the limits of all others.
+ *
+ * <p>Confined to the client connection's event loop, which also serves the connection to the leader.
+ */
+final class LeaderConnection {
+
+    /** How long a call waits for a leader. Longer than a normal election. */
+    static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** How long in-flight calls may wait for a response after a leader change or the start of a shutdown. */
+    private static final Duration ENDING = Duration.ofMillis(300);
+
+    private final Forwarding forwarding;
+    private final Leadership leadership;
+    private final EventLoop loop;
+
+    /** The link to the current leader. Null until a call is forwarded to that leader. */
+    private Link link;
+
+    /** All open links, including those to former leaders. */
+    private final Set<Link> links = new HashSet<>();
+
+    /**
+     * The calls waiting for a leader or for a connection to it, oldest first, with their {@code nanoTime} of arrival.
+     */
+    private final Map<ForwardedCall, Long> waiting = new LinkedHashMap<>();
+
+    private final Set<ForwardedCall> reached = new LinkedHashSet<>();
+
+    private boolean isTimerSet;
+
+    /** The error with which new calls are rejected. Null while calls are accepted. */
+    private StatusRuntimeException closedFor;
+
+    /** A gRPC channel to one leader. */
+    record Link(NodeAddresses leader, ManagedChannel channel) {
+
+        /**
+         * Returns whether a call ended because the connection was lost, rather than with a status sent by the leader.
+         */
+        static boolean isLoss(Status status, Metadata trailers) {
+            return status.getCode() == Code.UNAVAILABLE && !StatusMapping.hasDetails(trailers);
+        }
+
+        /** Returns the error for a call whose connection to the leader was lost. */
+        StatusRuntimeException lost(MethodDescriptor<?, ?> method, String why) {
+            String text =
+                    "the connection to node '%s' at %s was lost, and the outcome of the call is unknown: %s"
+                            .formatted(leader.nodeId(), leader.grpc(), why);
+            if (method.getType() != MethodType.UNARY) {
+                // Send a plain UNAVAILABLE, as if the caller's own connection had broken. An error reason would promise
+                // that nothing was stored.
+                return Status.UNAVAILABLE.withDescription(text).asRuntimeException();
+            }
+            return StatusMapping.toException(
+                    changesNothing(method)
+                            ? BrokerException.notLeading(text)
+                            : BrokerException.of(Reason.OUTCOME_UNKNOWN, text));
+        }
+
+        private static boolean changesNothing(MethodDescriptor<?, ?> method) {
+            return method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
+                    && schema.getMethodDescriptor().getOptions().getIdempotencyLevel()
+                            == IdempotencyLevel.NO_SIDE_EFFECTS;
+        }
+    }
+
+    LeaderConnection(Forwarding forwarding, Leadership leadership, EventLoop loop) {
+        this.forwarding = forwarding;
+        this.leadership = leadership;
+        this.loop = loop;
+    }
+
+    /** Returns the leadership of the shard that this connection forwards to. */
+    Leadership leadership() {
+        return leadership;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** Runs the task on the client's event loop, immediately if that is the current thread. */
+    void run(Runnable task) {
+        if (loop.inEventLoop()) {
+            task.run();
+        } else {
+            loop.execute(task);
+        }
+    }
+
+    /** Routes a new call, or makes it wait if no leader is known. */
+    void begin(ForwardedCall call) {
+        if (closedFor != null) {
+            call.endNow(closedFor);
+            return;
+        }
+        if (!forwarding.tryWait()) {
+            call.endNow(forwarding.busy());
+            return;
+        }
+        waiting.put(call, System.nanoTime());
+        route(call);
+        if (!isTimerSet && !waiting.isEmpty()) {
+            setTimer(PATIENCE.toNanos());
+        }
+    }
+
+    private void route(ForwardedCall call) {
+        if (leadership.isLeading()) {
+            waitsNoLonger(call);
+            call.serveHere();
+            return;
+        }
+        leadership.otherLeader().ifPresent(leader -> call.passOn(linkTo(leader)));
+    }
+
+    private void waitsNoLonger(ForwardedCall call) {
+        if (waiting.remove(call) != null) {
+            forwarding.waitIsOver();
+        }
+    }
+
+    private Link linkTo(NodeAddresses leader) {
+        if (link == null || !link.leader().equals(leader)) {
+            retire();
+            link = new Link(leader, forwarding.connect(leader, loop));
+            links.add(link);
+        }
+        return link;
+    }
+
+    /** Retries a call whose attempt failed before it reached the leader. */
+    void again(ForwardedCall call) {
+        loop.execute(() -> {
+            if (waiting.containsKey(call) && call.link() == null) {
+                route(call);
+            }
+        });
+    }
+
+    /** Records that a call has reached the leader and is no longer waiting. */
+    void reached(ForwardedCall call) {
+        waitsNoLonger(call);
+        reached.add(call);
+    }
+
+    void ended(ForwardedCall call) {
+        waitsNoLonger(call);
+        reached.remove(call);
+    }
+
+    /** Reroutes the waiting calls and retires an outdated link. Must be called after every leadership change. */
+    void leadershipChanged() {
+        if (closedFor != null) {
+            return;
+        }
+        Optional<NodeAddresses> leader = leadership.otherLeader();
+        if (link != null && !leader.equals(Optional.of(link.leader()))) {
+            retire();
+        }
+        for (ForwardedCall call : List.copyOf(waiting.keySet())) {
+            if (call.link() == null || !call.link().equals(link)) {
+                call.giveUpAttempt();
+                route(call);
+            }
+        }
+    }
+
+    /** Closes the link to the former leader. Its calls get a short time to finish, and then fail. */
+    private void retire() {
+        if (link == null) {
+            return;
+        }
+        Link old = link;
+        link = null;
+        old.channel().shutdown();
+        StatusRuntimeException reason = StatusMapping.toException(BrokerException.notLeading(
+                "node '%s' is no longer the leader; retry the call".formatted(old.leader().nodeId())));
+        callsTo(old).forEach(call -> call.endLater(reason));
+        var unused = loop.schedule(() -> endNow(old), ENDING.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private List<ForwardedCall> callsTo(Link to) {
+        return reached.stream().filter(call -> to.equals(call.link())).toList();
+    }
+
+    private void endNow(Link old) {
+        callsTo(old).forEach(call -> call.endNow(old.lost(call.method(), "the node is no longer the leader and has not responded")));
+        old.channel().shutdownNow();
+        links.remove(old);
+    }
+
+    private void setTimer(long nanos) {
+        isTimerSet = true;
+        var unused = loop.schedule(this::endImpatient, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void endImpatient() {
+        isTimerSet = false;
+        long now = System.nanoTime();
+        for (Map.Entry<ForwardedCall, Long> call : List.copyOf(waiting.entrySet())) {
+            long left = call.getValue() + PATIENCE.toNanos() - now;
+            if (left > 0) {
+                setTimer(left);
+                return;
+            }
+            call.getKey().endNow(whyItWaited(call.getKey()));
+        }
+    }
+
+    private static StatusRuntimeException whyItWaited(ForwardedCall call) {
+        String why = call.link() == null
+                ? "there is currently no leader: a majority of the nodes is not available, or an election is in progress; retry the call"
+                : "the leader, node '%s' at %s, cannot be reached from this node; retry, or use another node"
+                        .formatted(
+                                call.link().leader().nodeId(),
+                                call.link().leader().grpc());
+        return StatusMapping.toException(BrokerException.notLeading(why));
+    }
+
+    /**
+     * Starts the shutdown. Rejects new and waiting calls, and ends streams after their outstanding responses. Read-only
+     * calls are ended after a short delay, because they may be long polls.
+     */
+    void endAll(StatusRuntimeException reason) {
+        refuse(reason);
+        List.copyOf(reached).forEach(call -> call.endLater(reason));
+        var unused = loop.schedule(() -> endReads(reason), ENDING.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void refuse(StatusRuntimeException reason) {
+        closedFor = reason;
+        List.copyOf(waiting.keySet()).forEach(call -> call.endNow(reason));
+    }
+
+    private void endReads(StatusRuntimeException reason) {
+        reached.stream()
+                .filter(call -> Link.changesNothing(call.method()))
+                .toList()
+                .forEach(call -> call.endNow(reason));
+    }
+
+    /** Ends all calls and closes all links. Called when the client disconnects or the server stops. */
+    void close() {
+        StatusRuntimeException reason = StatusMapping.toException(BrokerException.shuttingDown("use another node"));
+        refuse(reason);
+        List.copyOf(reached).forEach(call -> call.endNow(reason));
+        links.forEach(open -> open.channel().shutdownNow());
+        links.clear();
+        link = null;
+    }
+}

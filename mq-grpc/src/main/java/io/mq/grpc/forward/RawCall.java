@@ -1,0 +1,157 @@
+package io.mq.grpc.forward;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SecurityLevel;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import java.io.InputStream;
+
+/**
+ * Adapts a call with unparsed messages to this node's own handler for the method. Used when a call was accepted for
+ * forwarding or routing, but is then served locally.
+ *
+ * <p>Must be started on the call's event loop. After that, it is as thread-safe as any other {@link ServerCall}.
+ */
+final class RawCall<Q, A> extends ServerCall<Q, A> {
+
+    private final ServerCall<InputStream, InputStream> raw;
+    private final MethodDescriptor<Q, A> method;
+
+    /** The number of messages that the handler requested before {@link #begin} was called, or -1 afterwards. */
+    private int askedEarly;
+
+    private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {
+        this.raw = raw;
+        this.method = method;
+    }
+
+    /**
+     * Starts the local handler and returns the listener for the call's events. No message is requested from the caller
+     * until {@link Reading#begin}, because it could arrive before this method has returned the listener.
+     */
+    static <Q, A> Reading<Q> start(
+            ServerMethodDefinition<Q, A> method, ServerCall<InputStream, InputStream> raw, Metadata headers) {
+        RawCall<Q, A> call = new RawCall<>(raw, method.getMethodDescriptor());
+        return new Reading<>(method.getServerCallHandler().startCall(call, headers), call);
+    }
+
+    static final class Reading<Q> extends Listener<InputStream> {
+
+        private final Listener<Q> listener;
+        private final RawCall<Q, ?> call;
+
+        private Reading(Listener<Q> listener, RawCall<Q, ?> call) {
+            this.listener = listener;
+            this.call = call;
+        }
+
+        /**
+         * Requests from the caller the messages that the handler has asked for so far. Must be called once.
+         *
+         * @param given the number of messages already delivered to the handler, which are not requested again
+         */
+        void begin(int given) {
+            call.begin(given);
+        }
+
+        @Override
+        public void onMessage(InputStream message) {
+            listener.onMessage(call.method.parseRequest(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            listener.onHalfClose();
+        }
+
+        @Override
+        public void onCancel() {
+            listener.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            listener.onComplete();
+        }
+
+        @Override
+        public void onReady() {
+            listener.onReady();
+        }
+    }
+
+    private void begin(int given) {
+        int asked = askedEarly - given;
+        askedEarly = -1;
+        if (asked > 0) {
+            raw.request(asked);
+        }
+    }
+
+    @Override
+    public void request(int messages) {
+        if (askedEarly < 0) {
+            raw.request(messages);
+        } else {
+            askedEarly += messages;
+        }
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+        raw.sendHeaders(headers);
+    }
+
+    @Override
+    public void sendMessage(A message) {
+        raw.sendMessage(method.streamResponse(message));
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        raw.close(status, trailers);
+    }
+
+    @Override
+    public boolean isReady() {
+        return raw.isReady();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return raw.isCancelled();
+    }
+
+    @Override
+    public void setMessageCompression(boolean enabled) {
+        raw.setMessageCompression(enabled);
+    }
+
+    @Override
+    public void setCompression(String compressor) {
+        raw.setCompression(compressor);
+    }
+
+    @Override
+    public SecurityLevel getSecurityLevel() {
+        return raw.getSecurityLevel();
+    }
+
+    @Override
+    public Attributes getAttributes() {
+        return raw.getAttributes();
+    }
+
+    @Override
+    public String getAuthority() {
+        return raw.getAuthority();
+    }
+
+    @Override
+    public MethodDescriptor<Q, A> getMethodDescriptor() {
+        return method;
+    }
+}

@@ -1,0 +1,40 @@
+package io.mq.grpc.publish;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the number of unacknowledged frames per publish stream. Every frame costs journal time, however small it is,
+ * and delays all later commands. A single stream therefore gets enough frames for full throughput, while many streams
+ * get few frames each, which keeps latency low.
+ *
+ * <p>Thread-safe.
+ */
+public final class InFlightFrameLimit {
+
+    /** The per-stream limit when few streams are busy. */
+    public static final int MAX = 512;
+
+    /** The lowest per-stream limit, however many streams are busy. */
+    static final int MIN = 16;
+
+    /** The total number of frames that is divided among the busy streams. */
+    private static final int ALL = 1024;
+
+    /** The number of streams that have unacknowledged frames. */
+    private final AtomicInteger busy = new AtomicInteger();
+
+    /** Called when a stream goes from zero to one unacknowledged frame. */
+    void began() {
+        busy.incrementAndGet();
+    }
+
+    /** Called when a stream's last outstanding frame has been acknowledged. */
+    void ended() {
+        busy.decrementAndGet();
+    }
+
+    /** Returns the current per-stream limit on unacknowledged frames. */
+    int each() {
+        return Math.max(MIN, Math.min(MAX, ALL / Math.max(1, busy.get())));
+    }
+}

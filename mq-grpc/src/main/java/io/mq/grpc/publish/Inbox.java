@@ -1,0 +1,57 @@
+package io.mq.grpc.publish;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * Passes items from any thread to one consumer thread, in arrival order and in batches. For example, all results of one
+ * group commit are handled by a single task.
+ *
+ * <p>Thread-safe.
+ */
+public final class Inbox<T> {
+
+    private final Executor thread;
+    private final Consumer<List<T>> taker;
+
+    /**
+     * Guarded by {@code this}. Invariant: if the list is not empty, a task to drain it is being or has been submitted.
+     */
+    private List<T> waiting = new ArrayList<>();
+
+    Inbox(Executor thread, Consumer<List<T>> taker) {
+        this.thread = thread;
+        this.taker = taker;
+    }
+
+    /**
+     * Adds an item when the future completes.
+     *
+     * @param item creates the item; must be cheap, because it runs on the completing thread, which is often the
+     *     journal's
+     */
+    <R> void addWhenDone(CompletionStage<R> future, BiFunction<R, Throwable, T> item) {
+        var unused = future.whenComplete((result, failure) -> add(item.apply(result, failure)));
+    }
+
+    void add(T item) {
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = waiting.isEmpty();
+            waiting.add(item);
+        }
+        if (isFirst) {
+            thread.execute(() -> taker.accept(takeAll()));
+        }
+    }
+
+    private synchronized List<T> takeAll() {
+        List<T> all = waiting;
+        waiting = new ArrayList<>();
+        return all;
+    }
+}

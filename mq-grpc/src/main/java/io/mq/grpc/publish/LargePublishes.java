@@ -1,0 +1,230 @@
+package io.mq.grpc.publish;
+
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RawMethods;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.Context;
+import io.grpc.Detachable;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCall.Listener;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.MemoryAccount.Reservation;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
+import io.mq.proto.MessageQueueServiceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/**
+ * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, the journal's
+ * budget on a small heap would reject the third concurrent 8 MiB message. Like publish streams, these calls may use
+ * half of that budget.
+ *
+ * <p>Waiting requests stay unparsed in direct memory, charged to {@link Share#GRPC_REQUESTS}. Requests that gRPC has
+ * decompressed, or that were read for routing, are already on the heap and do not wait.
+ */
+public final class LargePublishes {
+
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private static final Set<String> METHODS = Set.of(
+            MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
+
+    /**
+     * Limits the bytes of large publishes in progress. This account is separate from the node's memory budget, because
+     * the journal charges the same bytes again and small commands must not queue behind large publishes.
+     */
+    private final MemoryAccount turns;
+
+    private final MemoryAccount requests;
+    private final EventLoops loops;
+
+    public LargePublishes(MemoryBudget memory, EventLoops loops) {
+        this.turns = new MemoryAccount(Share.JOURNAL, memory.limits().of(Share.JOURNAL) / 2);
+        this.requests = memory.account(Share.GRPC_REQUESTS);
+        this.loops = loops;
+    }
+
+    public ServerServiceDefinition in(ServerServiceDefinition service) {
+        return RawMethods.each(
+                service,
+                method ->
+                        METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? inTurns(method) : method);
+    }
+
+    @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
+    private <A> ServerMethodDefinition<Object, A> inTurns(ServerMethodDefinition<?, A> typed) {
+        ServerMethodDefinition<Object, A> method = (ServerMethodDefinition<Object, A>) typed;
+        MethodDescriptor<Object, A> descriptor = method.getMethodDescriptor();
+        return ServerMethodDefinition.create(
+                descriptor.toBuilder(new Reader(descriptor), descriptor.getResponseMarshaller())
+                        .build(),
+                (call, headers) -> new Call<>(call, descriptor).start(method, headers));
+    }
+
+    /** A large request whose buffers were detached from gRPC. It must be closed to free them. */
+    private record Unparsed(InputStream stream, int bytes) {
+
+        void close() {
+            try {
+                stream.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private record Reader(MethodDescriptor<Object, ?> method) implements Marshaller<Object> {
+
+        @Override
+        public InputStream stream(Object request) {
+            return method.streamRequest(request);
+        }
+
+        @Override
+        public Object parse(InputStream stream) {
+            if (stream instanceof Detachable buffers && RawBytes.length(stream) > SMALL_BYTES) {
+                InputStream detached = buffers.detach();
+                return new Unparsed(detached, RawBytes.length(detached));
+            }
+            return method.parseRequest(stream);
+        }
+    }
+
+    /** Confined to the call's event loop, except for {@link #close}. */
+    private final class Call<A> extends SimpleForwardingServerCall<Object, A> {
+
+        private final MethodDescriptor<Object, A> parser;
+
+        /** A large request that has arrived but has not been parsed yet, or null. */
+        private Unparsed held;
+
+        private int chargedBytes;
+        private volatile Reservation turn;
+
+        Call(ServerCall<Object, A> call, MethodDescriptor<Object, A> parser) {
+            super(call);
+            this.parser = parser;
+        }
+
+        Listener<Object> start(ServerMethodDefinition<Object, A> method, Metadata headers) {
+            Listener<Object> handler = method.getServerCallHandler().startCall(this, headers);
+            return new SimpleForwardingServerCallListener<>(handler) {
+                @Override
+                public void onMessage(Object request) {
+                    // Deliver any held request first, so that the handler can reject a second request on a unary call.
+                    parseHeld(handler);
+                    if (request instanceof Unparsed large) {
+                        held = large;
+                    } else {
+                        handler.onMessage(request);
+                    }
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (held == null) {
+                        handler.onHalfClose();
+                    } else {
+                        awaitTurn(handler);
+                    }
+                }
+
+                @Override
+                public void onCancel() {
+                    endTurn();
+                    dropHeld();
+                    handler.onCancel();
+                }
+
+                @Override
+                public void onComplete() {
+                    endTurn();
+                    dropHeld();
+                    handler.onComplete();
+                }
+            };
+        }
+
+        private void awaitTurn(Listener<Object> handler) {
+            turn = turns.reserve(held.bytes);
+            if (turn.isGranted()) {
+                publish(handler);
+                return;
+            }
+            // Charge the waiting bytes again, since {@link InboundBudget} has just released them. It then rejects new
+            // requests if too many are waiting.
+            chargedBytes = held.bytes;
+            requests.charge(chargedBytes);
+            Executor loop = loops.current();
+            Runnable publishing = Context.current().wrap(() -> publish(handler));
+            var unused = turn.granted(loop).thenRunAsync(publishing, loop);
+        }
+
+        private void publish(Listener<Object> handler) {
+            if (held == null) {
+                // The call ended while it waited.
+                return;
+            }
+            try {
+                parseHeld(handler);
+                handler.onHalfClose();
+            } catch (RuntimeException e) {
+                // After a wait this runs outside gRPC's handler, so it must report failures itself.
+                StatusMapping.close(this, e);
+            }
+        }
+
+        private void parseHeld(Listener<Object> handler) {
+            if (held != null) {
+                Object request;
+                try {
+                    request = parser.parseRequest(held.stream);
+                } finally {
+                    dropHeld();
+                }
+                handler.onMessage(request);
+            }
+        }
+
+        private void dropHeld() {
+            if (held != null) {
+                held.close();
+                held = null;
+                requests.release(chargedBytes);
+                chargedBytes = 0;
+            }
+        }
+
+        /**
+         * Releases the reservation before writing the response, so that a client that does not read cannot block
+         * others.
+         */
+        @Override
+        public void close(Status status, Metadata trailers) {
+            endTurn();
+            super.close(status, trailers);
+        }
+
+        private void endTurn() {
+            Reservation taken = turn;
+            if (taken != null) {
+                taken.close();
+            }
+        }
+    }
+}

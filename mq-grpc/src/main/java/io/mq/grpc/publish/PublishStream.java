@@ -1,0 +1,313 @@
+package io.mq.grpc.publish;
+
+import io.mq.grpc.transport.OpenStreams;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.broker.publish.BatchPublisher.Start;
+import io.mq.core.broker.publish.Published;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.session.Session;
+import io.mq.grpc.publish.PublishMarshallers.Frame;
+import io.mq.grpc.publish.PublishMarshallers.Init;
+import io.mq.grpc.publish.PublishMarshallers.StreamRequest;
+import io.mq.proto.FrameResult;
+import io.mq.proto.PublishStreamInit;
+import io.mq.proto.PublishStreamResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Handles a PublishStream call. Submits each frame to the journal and sends its result when the write completes. The
+ * results of one group commit are sent together.
+ *
+ * <p>The stream stops reading frames while its window is full, while half of the journal's memory budget is in use, or
+ * while the client is not reading results.
+ *
+ * <p>Confined to the call's event loop.
+ */
+public final class PublishStream implements StreamObserver<StreamRequest>, OpenStreams.Stream {
+
+    /** The maximum unacknowledged bytes per stream. Allows 800 MB/s on a disk that takes 10 ms per group commit. */
+    public static final int WINDOW_BYTES = 8 << 20;
+
+    /**
+     * The stream stops reading frames when this many bytes of results are unsent. That is a few hundred results, about
+     * as many as a stream has frames in flight. The limit is low because an unsent result takes far more memory than
+     * its encoded size, and a client that never reads would take that memory from other clients.
+     */
+    public static final int READY_BYTES = 4 << 10;
+
+    private static final int SMALL_FRAME_BYTES = 4 << 10;
+
+    private final Session session;
+    private final ServerCallStreamObserver<PublishStreamResponse> call;
+    private final Executor loop;
+    private final ScheduledExecutorService timer;
+    private final MemoryAccount journalMemory;
+    private final Runnable resume;
+    private final InFlightFrameLimit shares;
+    private final Runnable onEnded;
+    private final Inbox<Outcome> outcomes;
+
+    /** Null until the {@code init} request has succeeded. */
+    private String topic;
+
+    private boolean isInitialised;
+    private boolean hasProducer;
+
+    /** Whether the client accepts several results in one response. */
+    private boolean isGathering;
+
+    private int framesInFlight;
+    private long bytesInFlight;
+    private boolean isLastFrameSmall = true;
+
+    /** Whether the next request has been asked for but has not arrived yet. */
+    private boolean isReading;
+
+    /** Whether the client has finished sending requests. */
+    private boolean isHalfClosed;
+
+    /** The error that ends the stream once all in-flight frames have their results. Null during normal operation. */
+    private BrokerException endReason;
+
+    private boolean hasEnded;
+
+    /** Whether reading is paused to enforce a quota. */
+    private boolean isPausing;
+
+    /** The outcome of one frame. Either {@code published} or {@code failure} is set. */
+    private record Outcome(ReceivedFrame frame, int bytes, Published published, Throwable failure) {
+
+        FrameResult result() {
+            return PublishStreamMessages.result(frame, published, failure);
+        }
+    }
+
+    /** @param loop the call's event loop, on which this constructor must run */
+    public PublishStream(
+            Session session,
+            ServerCallStreamObserver<PublishStreamResponse> call,
+            Executor loop,
+            ScheduledExecutorService timer,
+            MemoryAccount journalMemory,
+            InFlightFrameLimit shares,
+            Runnable onEnded) {
+        this.session = session.longLived(this::endLater);
+        this.call = call;
+        this.loop = loop;
+        this.timer = timer;
+        this.journalMemory = journalMemory;
+        this.resume = () -> loop.execute(this::readOn);
+        this.shares = shares;
+        this.onEnded = onEnded;
+        this.outcomes = new Inbox<>(loop, this::answer);
+    }
+
+    @Override
+    public void begin() {
+        call.disableAutoRequest();
+        call.setOnReadyThreshold(READY_BYTES);
+        call.setOnReadyHandler(this::readOn);
+        call.setOnCancelHandler(this::ended);
+        isReading = true;
+        call.request(1);
+    }
+
+    /** Ends the stream after sending the results of all frames that it has read. */
+    @Override
+    public void endLater(BrokerException reason) {
+        loop.execute(() -> {
+            endReason = reason;
+            endIfDue();
+        });
+    }
+
+    @Override
+    public void onNext(StreamRequest request) {
+        isReading = false;
+        if (hasEnded) {
+            return;
+        }
+        try {
+            if (request instanceof Init init) {
+                open(init.init());
+            } else if (request instanceof Frame frame) {
+                requireOpen();
+                publish(frame.frame());
+            }
+        } catch (BrokerException e) {
+            fail(e);
+        }
+    }
+
+    private void open(PublishStreamInit init) {
+        if (isInitialised) {
+            throw invalid("init was sent twice; open another stream for another topic");
+        }
+        isInitialised = true;
+        hasProducer = init.getProducerId() != 0;
+        isGathering = init.getGatherResults();
+        var unused = session.startProducer(PublishStreamMessages.opening(init))
+                .whenCompleteAsync((start, failure) -> started(init.getTopic(), start, failure), loop);
+    }
+
+    private void started(String name, Start start, Throwable failure) {
+        if (hasEnded) {
+            return;
+        }
+        if (failure != null) {
+            fail(failure);
+            return;
+        }
+        topic = name;
+        call.onNext(PublishStreamMessages.ready(start, session.batchBytesMax()));
+        readOn();
+    }
+
+    private void requireOpen() {
+        if (topic == null) {
+            throw invalid("the first request of a stream must be init; wait for its response before sending frames");
+        }
+    }
+
+    private static BrokerException invalid(String text) {
+        return BrokerException.of(Reason.INVALID_FIELD, text, Map.of("field", "init"));
+    }
+
+    private void publish(ReceivedFrame frame) {
+        int bytes = frame.batch() == null ? 0 : frame.batch().sizeInBytes();
+        if (framesInFlight++ == 0) {
+            shares.began();
+        }
+        bytesInFlight += bytes;
+        isLastFrameSmall = bytes <= SMALL_FRAME_BYTES;
+        outcomes.addWhenDone(submit(frame), (published, failure) -> new Outcome(frame, bytes, published, failure));
+        readOn();
+    }
+
+    private CompletableFuture<Published> submit(ReceivedFrame frame) {
+        try {
+            return session.publishBatch(
+                    topic,
+                    frame.partition(),
+                    PublishStreamMessages.batch(frame, hasProducer),
+                    RecordMessages.durability(frame.durability()));
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answer(List<Outcome> answered) {
+        for (Outcome outcome : answered) {
+            bytesInFlight -= outcome.bytes;
+        }
+        framesInFlight -= answered.size();
+        if (framesInFlight == 0) {
+            shares.ended();
+        }
+        if (hasEnded) {
+            return;
+        }
+        send(answered.stream().map(Outcome::result).toList());
+        endIfDue();
+        readOn();
+    }
+
+    private void send(List<FrameResult> results) {
+        if (isGathering && results.size() > 1) {
+            call.onNext(PublishStreamMessages.response(results));
+        } else {
+            results.forEach(result -> call.onNext(PublishStreamMessages.response(result)));
+        }
+    }
+
+    private void endIfDue() {
+        if (hasEnded || framesInFlight > 0) {
+            return;
+        }
+        if (endReason != null) {
+            fail(endReason);
+        } else if (isHalfClosed) {
+            ended();
+            call.onCompleted();
+        }
+    }
+
+    /** Requests the next frame, unless one is already requested or flow control forbids it. */
+    private void readOn() {
+        if (isReading || hasEnded || isHalfClosed || endReason != null || topic == null) {
+            return;
+        }
+        if (hasWindow() && call.isReady() && !isPausing() && hasMemory()) {
+            isReading = true;
+            call.request(1);
+        }
+    }
+
+    /**
+     * Returns whether reading must pause because the user is over the publish quota. Schedules the end of the pause.
+     */
+    private boolean isPausing() {
+        if (!isPausing) {
+            long pause = session.publishPauseNanos();
+            isPausing = pause > 0;
+            if (isPausing) {
+                var unused = timer.schedule(() -> loop.execute(this::goOn), pause, TimeUnit.NANOSECONDS);
+            }
+        }
+        return isPausing;
+    }
+
+    private void goOn() {
+        isPausing = false;
+        readOn();
+    }
+
+    /**
+     * Returns whether the journal has memory for another frame. An idle stream whose last frame was small may always
+     * read, so that heavy producers cannot block light ones.
+     */
+    private boolean hasMemory() {
+        return (framesInFlight == 0 && isLastFrameSmall) || journalMemory.mayRead(resume);
+    }
+
+    private boolean hasWindow() {
+        return bytesInFlight < WINDOW_BYTES && framesInFlight < shares.each();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        ended();
+    }
+
+    @Override
+    public void onCompleted() {
+        isHalfClosed = true;
+        endIfDue();
+    }
+
+    private void fail(Throwable failure) {
+        if (!hasEnded) {
+            ended();
+            call.onError(StatusMapping.toException(failure));
+        }
+    }
+
+    private void ended() {
+        if (!hasEnded) {
+            hasEnded = true;
+            session.close();
+            onEnded.run();
+        }
+    }
+}

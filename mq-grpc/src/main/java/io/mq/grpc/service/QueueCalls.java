@@ -1,0 +1,169 @@
+package io.mq.grpc.service;
+
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.flow.OutboundFlowInterceptor;
+import io.mq.grpc.forward.ClientAddress;
+import io.mq.grpc.wire.BacklogMessages;
+import io.mq.grpc.wire.GroupMessages;
+import io.mq.grpc.wire.QueueMessages;
+import io.mq.grpc.wire.RawMethods;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.Times;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.session.Session;
+import io.mq.proto.CancelScheduledResponse;
+import io.mq.proto.EditMessageRequest;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.ListQueuedMessagesResponse;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.ReceiveResponse;
+import io.mq.proto.SettleResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Implements the unary calls for queue groups and scheduled messages. */
+public final class QueueCalls {
+    private final AuthInterceptor calls;
+    private final UnaryResponder responses;
+
+    public QueueCalls(AuthInterceptor calls, UnaryResponder responses) {
+        this.calls = calls;
+        this.responses = responses;
+    }
+
+    /** Returns a copy of the service in which this class handles the queue calls. */
+    public ServerServiceDefinition in(ServerServiceDefinition service) {
+        RawMethods methods = new RawMethods(service);
+        methods.replace(MessageQueueServiceGrpc.getReceiveMethod(), this::receive);
+        methods.replace(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), this::list);
+        methods.replace(
+                MessageQueueServiceGrpc.getSettleMethod(),
+                answer(
+                        (session, asked) -> QueueMessages.settle(
+                                session,
+                                asked.getTopic(),
+                                asked.getConsumerGroup(),
+                                asked.getSettlementsList(),
+                                responses.loop()),
+                        Function.<SettleResponse>identity()));
+        methods.replace(
+                MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
+                answer(
+                        (session, asked) -> session.queues()
+                                .alterGroup(
+                                        asked.getConsumerGroup(),
+                                        GroupMessages.change(asked.getSettings()),
+                                        asked.getTopicsList()),
+                        GroupMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getExplainDeliveryMethod(),
+                answer(
+                        (session, asked) -> session.queues()
+                                .explain(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        new MessagePlace(asked.getPartition(), asked.getOffset())),
+                        BacklogMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getFreeMessagesMethod(),
+                answer(
+                        (session, asked) -> session.queues()
+                                .free(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        BacklogMessages.places(asked.getMessagesList())),
+                        BacklogMessages::changed));
+        methods.replace(
+                MessageQueueServiceGrpc.getSkipMessagesMethod(),
+                answer(
+                        (session, asked) -> session.queues()
+                                .skip(
+                                        asked.getTopic(),
+                                        asked.getConsumerGroup(),
+                                        BacklogMessages.places(asked.getMessagesList())),
+                        BacklogMessages::changed));
+        methods.replace(
+                MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit, BacklogMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getRedriveMethod(),
+                answer(
+                        (session, asked) -> session.queues()
+                                .redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked)),
+                        BacklogMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getCancelScheduledMethod(),
+                answer(
+                        (session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId()),
+                        done -> CancelScheduledResponse.getDefaultInstance()));
+        return methods.build();
+    }
+
+    private <Q, R, A> ServerCalls.UnaryMethod<Q, A> answer(
+            BiFunction<Session, Q, CompletableFuture<R>> call, Function<R, A> toProto) {
+        return (request, caller) -> responses.send(caller, () -> call.apply(calls.ofCurrentCall(), request), toProto);
+    }
+
+    private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
+        ServerCallStreamObserver<ReceiveResponse> call = (ServerCallStreamObserver<ReceiveResponse>) caller;
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
+        Executor loop = responses.loop();
+        call.setOnCloseHandler(outbound::end);
+        responses.send(caller, () -> {
+            CompletableFuture<LeasedBatch> leased = calls.ofCurrentCall()
+                    .queues()
+                    .receive(
+                            QueueMessages.request(request, ClientAddress.ofCurrentCall()),
+                            request.getMessagesMax(),
+                            Times.duration("wait", request.getWait()));
+            CompletableFuture<List<LeasedMessage>> response = leased.thenComposeAsync(
+                            leasedBatch -> outbound.read(() -> leased, LeasedBatch::bytes, loop), loop)
+                    .thenComposeAsync(LeasedBatch::open, loop);
+            call.setOnCancelHandler(() -> {
+                outbound.end();
+                // Release the leases only if the response is not complete yet. Otherwise the client may have received
+                // it.
+                if (!response.isDone() && !leased.cancel(false)) {
+                    var unused = leased.thenAcceptAsync(LeasedBatch::release, loop);
+                }
+            });
+            return response.thenCombineAsync(
+                    leased, (messages, leasedBatch) -> QueueMessages.toProto(messages, leasedBatch.lease()), loop);
+        });
+    }
+
+    private void list(ListQueuedMessagesRequest request, StreamObserver<ListQueuedMessagesResponse> caller) {
+        Session session = calls.ofCurrentCall();
+        responses.sendLarge(
+                caller,
+                () -> session.queues()
+                        .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),
+                BacklogMessages::bytes,
+                BacklogMessages::toProto);
+    }
+
+    private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest asked) {
+        return session.queues()
+                .edit(
+                        asked.getTopic(),
+                        asked.getConsumerGroup(),
+                        new MessagePlace(asked.getPartition(), asked.getOffset()),
+                        asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
+                        RecordMessages.headers(asked.getHeadersMap()),
+                        Set.of());
+    }
+}

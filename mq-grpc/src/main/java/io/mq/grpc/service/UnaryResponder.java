@@ -1,0 +1,105 @@
+package io.mq.grpc.service;
+
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.flow.OutboundFlowInterceptor;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.StatusMapping;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** Completes unary calls by sending either the response or an error status. */
+public final class UnaryResponder {
+
+    private final EventLoops loops;
+    private final Executor queries;
+    private final Supplier<CompletableFuture<Void>> caughtUp;
+
+    /**
+     * @param queries computes responses that take too long for an event loop
+     * @param caughtUp returns a future that completes when this node has applied all previously acknowledged writes
+     */
+    public UnaryResponder(EventLoops loops, Executor queries, Supplier<CompletableFuture<Void>> caughtUp) {
+        this.caughtUp = caughtUp;
+        this.loops = loops;
+        this.queries = queries;
+    }
+
+    /**
+     * Sends the response when the call's future completes, unless the caller has cancelled.
+     *
+     * <p>The response is written on the caller's event loop. Responses that complete together, such as those of one
+     * group commit, are therefore written together, and the thread that completes the future is not delayed.
+     */
+    <R, T> void send(
+            StreamObserver<T> caller, Supplier<? extends CompletionStage<R>> call, Function<? super R, T> toProto) {
+        ServerCallStreamObserver<T> server = (ServerCallStreamObserver<T>) caller;
+        CompletionStage<R> result;
+        try {
+            result = call.get();
+        } catch (RuntimeException e) {
+            caller.onError(StatusMapping.toException(e));
+            return;
+        }
+        result.whenCompleteAsync((value, failure) -> send(server, value, failure, toProto), loop());
+    }
+
+    /** Sends the response when the call's future completes. The future's value needs no conversion. */
+    <T> void send(StreamObserver<T> caller, Supplier<? extends CompletionStage<T>> call) {
+        send(caller, call, Function.identity());
+    }
+
+    /** Returns the event loop of the current call. */
+    Executor loop() {
+        return loops.current();
+    }
+
+    private static <R, T> void send(
+            ServerCallStreamObserver<T> caller, R value, Throwable failure, Function<? super R, T> toProto) {
+        if (caller.isCancelled()) {
+            return;
+        }
+        if (failure != null) {
+            caller.onError(StatusMapping.toException(failure));
+            return;
+        }
+        T response;
+        try {
+            response = toProto.apply(value);
+        } catch (RuntimeException e) {
+            caller.onError(StatusMapping.toException(e));
+            return;
+        }
+        caller.onNext(response);
+        caller.onCompleted();
+    }
+
+    /**
+     * Waits until this node has applied all previously acknowledged writes, then computes the response on the query
+     * thread and sends it.
+     */
+    <T> void compute(StreamObserver<T> caller, Supplier<T> call) {
+        send(caller, () -> caughtUp.get().thenApplyAsync(done -> call.get(), queries));
+    }
+
+    /**
+     * Sends a response that may be large. If the response must wait for memory, it is discarded and read again later.
+     */
+    <R, T> void sendLarge(
+            StreamObserver<T> caller,
+            Supplier<? extends CompletionStage<R>> reader,
+            ToIntFunction<R> size,
+            Function<? super R, T> toProto) {
+        OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
+        ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) caller;
+        call.setOnCloseHandler(outbound::end);
+        call.setOnCancelHandler(outbound::end);
+        send(caller, () -> outbound.read(reader, size, loop()), toProto);
+    }
+}

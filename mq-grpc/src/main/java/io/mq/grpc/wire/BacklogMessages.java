@@ -1,0 +1,126 @@
+package io.mq.grpc.wire;
+
+import io.mq.batch.Record;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.Explanation;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.proto.ChangedMessages;
+import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.ListQueuedMessagesResponse;
+import io.mq.proto.QueuedMessage;
+import java.util.List;
+
+/** Converts the requests and responses of the calls that inspect or change a group's backlog. */
+public final class BacklogMessages {
+    private BacklogMessages() {}
+
+    public static List<MessagePlace> places(List<io.mq.proto.MessagePlace> places) {
+        return places.stream()
+                .map(place -> new MessagePlace(place.getPartition(), place.getOffset()))
+                .toList();
+    }
+
+    public static Listing.Request request(ListQueuedMessagesRequest request) {
+        return new Listing.Request(
+                QueueMessages.constant("state", request.getState(), DeliveryState.values()),
+                request.getSearch(),
+                request.getPageSize(),
+                request.getPageToken());
+    }
+
+    public static RedriveRequest request(io.mq.proto.RedriveRequest request) {
+        return new RedriveRequest(
+                QueueMessages.constant("action", request.getAction(), RedriveRequest.Action.values()),
+                places(request.getMessagesList()),
+                request.getPerSecond());
+    }
+
+    public static ChangedMessages changed(int count) {
+        return ChangedMessages.newBuilder().setChanged(count).build();
+    }
+
+    public static ListQueuedMessagesResponse toProto(Listing listing) {
+        return ListQueuedMessagesResponse.newBuilder()
+                .setNextPageToken(listing.nextToken())
+                .addAllMessages(listing.messages().stream()
+                        .map(BacklogMessages::toProto)
+                        .toList())
+                .build();
+    }
+
+    /** Returns the approximate heap size of the response. */
+    public static int bytes(Listing listing) {
+        return listing.messages().stream()
+                .mapToInt(listed -> listed.message().record().heapBytes()
+                        + listed.original().map(Record::heapBytes).orElse(0))
+                .sum();
+    }
+
+    public static QueuedMessage toProto(ListedMessage listed) {
+        QueuedMessage.Builder response = QueuedMessage.newBuilder()
+                .setMessage(QueueMessages.toProto(listed.message()))
+                .setExplanation(toProto(listed.explanation()));
+        listed.original().map(RecordMessages::content).ifPresent(original -> {
+            response.getOriginalBuilder()
+                    .setPayload(original.getPayload())
+                    .putAllHeaders(original.getHeadersMap())
+                    .setUnknownFields(original.getUnknownFields());
+            if (original.hasKey()) {
+                response.getOriginalBuilder().setKey(original.getKey());
+            }
+        });
+        return response.build();
+    }
+
+    public static io.mq.proto.Explanation toProto(Explanation explanation) {
+        var response = io.mq.proto.Explanation.newBuilder()
+                .setState(io.mq.proto.DeliveryState.valueOf(explanation.state().name()))
+                .setText(explanation.text())
+                .setAttempts(explanation.attempts())
+                .setReason(explanation.reason());
+        explanation.consumerId().ifPresent(response::setConsumerId);
+        explanation.until().map(Times::toProto).ifPresent(response::setUntil);
+        explanation.since().map(Times::toProto).ifPresent(response::setSince);
+        explanation.behindOffset().ifPresent(response::setBehindOffset);
+        explanation.cause().map(Object::toString).ifPresent(response::setCause);
+        explanation
+                .deadLetter()
+                .ifPresent(place -> response.getDeadLetterBuilder()
+                        .setPartition(place.partition())
+                        .setOffset(place.offset()));
+        return response.build();
+    }
+
+    public static io.mq.proto.RedriveProgress toProto(RedriveProgress progress) {
+        return io.mq.proto.RedriveProgress.newBuilder()
+                .setState(io.mq.proto.RedriveProgress.State.valueOf(
+                        progress.state().name()))
+                .setRedriven(progress.redriven())
+                .setRemaining(progress.remaining())
+                .build();
+    }
+
+    static io.mq.proto.QueueFigures toProto(QueueStatistics queue) {
+        return io.mq.proto.QueueFigures.newBuilder()
+                .setTopic(queue.topic())
+                .setReady(queue.count(DeliveryState.READY))
+                .setLeased(queue.count(DeliveryState.LEASED))
+                .setDelayed(queue.count(DeliveryState.DELAYED))
+                .setBlocked(queue.count(DeliveryState.BLOCKED))
+                .setParked(queue.count(DeliveryState.PARKED))
+                .setDead(queue.count(DeliveryState.DEAD))
+                .setAcknowledged(queue.count(DeliveryState.DONE))
+                .setFiltered(queue.count(DeliveryState.FILTERED))
+                .setExpired(queue.count(DeliveryState.EXPIRED))
+                .setRemoved(queue.count(DeliveryState.REMOVED))
+                .setOldestAge(Times.toProto(queue.oldestAge()))
+                .setStateBytes(queue.stateBytes())
+                .setRedrive(toProto(queue.redrive()))
+                .build();
+    }
+}

@@ -1,0 +1,100 @@
+package io.mq.grpc.wire;
+
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.RetryPolicy;
+import io.mq.proto.AckMode;
+import io.mq.proto.DescribeConsumerGroupResponse;
+import io.mq.proto.FetchOffsetsResponse;
+import io.mq.proto.GroupMember;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts consumer group descriptions and settings to and from protobuf messages. */
+public final class GroupMessages {
+
+    private GroupMessages() {}
+
+    public static DescribeConsumerGroupResponse toProto(GroupDescription group) {
+        DescribeConsumerGroupResponse.Builder response = DescribeConsumerGroupResponse.newBuilder()
+                .setConsumerGroup(group.group())
+                .setLag(group.lag())
+                .addAllProblems(group.problems())
+                .setAckMode(AckMode.valueOf(group.kind().name()))
+                .setSettings(toProto(group.settings()));
+        group.queues().forEach(queue -> response.addQueues(BacklogMessages.toProto(queue)));
+        group.createdAt().map(Times::toProto).ifPresent(response::setCreatedAt);
+        group.members().forEach(member -> response.addMembers(toProto(member)));
+        group.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
+    }
+
+    public static FetchOffsetsResponse toOffsets(List<GroupPartition> partitions) {
+        FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
+        partitions.forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
+    }
+
+    private static GroupMember toProto(MemberDescription member) {
+        return GroupMember.newBuilder()
+                .setConsumerId(member.consumerId())
+                .setClient(member.client())
+                .setTopic(member.topic())
+                .setJoinedAt(Times.toProto(member.joinedAt()))
+                .addAllPartitions(member.positions().keySet())
+                .build();
+    }
+
+    private static io.mq.proto.GroupPartition toProto(GroupPartition partition) {
+        io.mq.proto.GroupPartition.Builder response = io.mq.proto.GroupPartition.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setMetadata(partition.metadata())
+                .setEndOffset(partition.end())
+                .setLag(partition.lag());
+        partition.committed().ifPresent(response::setCommittedOffset);
+        partition.committedAt().map(Times::toProto).ifPresent(response::setCommittedAt);
+        partition.owner().ifPresent(response::setConsumerId);
+        partition.position().ifPresent(response::setPosition);
+        return response.build();
+    }
+
+    public static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {
+        return new GroupSettings.Change(
+                given(asked.getAckModeValue() != 0, asked.getAckMode())
+                        .map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
+                given(asked.hasFilter(), asked.getFilter()),
+                Times.optional("lease", asked.hasLease(), asked.getLease()),
+                given(asked.hasPrefetch(), asked.getPrefetch()),
+                given(asked.hasMaxAttempts(), asked.getMaxAttempts()),
+                Times.optional("backoff", asked.hasBackoff(), asked.getBackoff()),
+                Times.optional("backoff_max", asked.hasBackoffMax(), asked.getBackoffMax()),
+                given(asked.getAfterLastAttemptValue() != 0, asked.getAfterLastAttempt())
+                        .map(then -> QueueMessages.constant(
+                                "after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())),
+                given(asked.hasBrakePercent(), asked.getBrakePercent()));
+    }
+
+    private static <T> Optional<T> given(boolean isSet, T value) {
+        return isSet ? Optional.of(value) : Optional.empty();
+    }
+
+    public static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
+        RetryPolicy retries = settings.retries();
+        return io.mq.proto.GroupSettings.newBuilder()
+                .setAckMode(AckMode.valueOf(settings.kind().name()))
+                .setFilter(settings.filter())
+                .setLease(Times.toProto(settings.lease()))
+                .setPrefetch(settings.prefetch())
+                .setMaxAttempts(retries.maxAttempts())
+                .setBackoff(Times.toProto(retries.backoff()))
+                .setBackoffMax(Times.toProto(retries.backoffMax()))
+                .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(
+                        retries.afterLastAttempt().name()))
+                .setBrakePercent(retries.brakePercent())
+                .build();
+    }
+}

@@ -1,0 +1,130 @@
+package io.mq.grpc.wire;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Bounds;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.session.Session;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.Message;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.ReceiveResponse;
+import io.mq.proto.SettleResponse;
+import io.mq.proto.SettleResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** Converts the requests and responses of queue group workers. */
+public final class QueueMessages {
+    private QueueMessages() {}
+
+    public static WorkRequest request(ReceiveRequest request, String client) {
+        return new WorkRequest(
+                request.getTopic(),
+                request.getConsumerGroup(),
+                request.getConsumerId(),
+                client,
+                Times.optional("lease", request.hasLease(), request.getLease()));
+    }
+
+    public static WorkRequest request(ConsumeInit init, String client) {
+        ConsumeMessages.require(
+                init.getTopicsCount() == 1, "topics", "must name exactly one topic in a queue group; open a stream for each topic");
+        ConsumeMessages.require(!init.hasShard(), "shard", "applies only to log groups; leave it unset");
+        return new WorkRequest(
+                init.getTopics(0),
+                init.getConsumerGroup(),
+                init.getConsumerId(),
+                client,
+                StartPositions.of("start", init.getStart()),
+                Times.optional("lease", init.hasLease(), init.getLease()),
+                init.getKeyRuns());
+    }
+
+    public static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {
+        return ReceiveResponse.newBuilder()
+                .setLease(Times.toProto(lease))
+                .addAllMessages(messages.stream().map(QueueMessages::toProto).toList())
+                .build();
+    }
+
+    public static Message toProto(LeasedMessage leased) {
+        return toProto(leased.message())
+                .setDeliveryAttempt(leased.attempt())
+                .setToken(leased.token())
+                .build();
+    }
+
+    static Message.Builder toProto(QueuedRecord message) {
+        return RecordMessages.content(message.record())
+                .setTopic(message.topic().name())
+                .setPartition(message.partition())
+                .setOffset(message.offset())
+                .setMessageId(message.messageId())
+                .setTimestamp(Times.toProto(message.appendTime()));
+    }
+
+    public static CompletableFuture<SettleResponse> settle(
+            Session session, String topic, String group, List<io.mq.proto.Settlement> asked, Executor loop) {
+        Bounds.require("settlements", asked.size(), 0, Settlement.PER_CALL_MAX);
+        List<Settlement> understood = new ArrayList<>(asked.size());
+        Settlement.Result[] results = new Settlement.Result[asked.size()];
+        for (int i = 0; i < results.length; i++) {
+            try {
+                understood.add(settlement(asked.get(i)));
+            } catch (BrokerException e) {
+                results[i] = Settlement.Result.of(e);
+            }
+        }
+        return session.queues()
+                .settle(topic, group, understood)
+                .thenApplyAsync(
+                        settled -> {
+                            Iterator<Settlement.Result> next = settled.iterator();
+                            Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
+                            return toProto(asked, Arrays.asList(results));
+                        },
+                        loop);
+    }
+
+    private static Settlement settlement(io.mq.proto.Settlement asked) {
+        return new Settlement(
+                asked.getToken(),
+                constant("action", asked.getAction(), Settlement.Action.values()),
+                Times.optional("delay", asked.hasDelay(), asked.getDelay()),
+                asked.getReason());
+    }
+
+    private static SettleResponse toProto(List<io.mq.proto.Settlement> asked, List<Settlement.Result> results) {
+        SettleResponse.Builder response = SettleResponse.newBuilder();
+        for (int i = 0; i < results.size(); i++) {
+            SettleResult.Builder result = SettleResult.newBuilder()
+                    .setToken(asked.get(i).getToken())
+                    .setActionValue(asked.get(i).getActionValue());
+            results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
+            results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
+            response.addResults(result);
+        }
+        return response.build();
+    }
+
+    /** Returns the broker's enum constant that has the same name as the given protobuf constant. */
+    static <E extends Enum<E>> E constant(String field, Enum<?> given, E[] known) {
+        for (E constant : known) {
+            if (constant.name().equals(given.name())) {
+                return constant;
+            }
+        }
+        throw Bounds.invalid(
+                field, "must be one of " + Arrays.stream(known).map(Enum::name).collect(Collectors.joining(", ")));
+    }
+}

@@ -1,0 +1,137 @@
+package io.mq.grpc.wire;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.CommitOffsetRequest;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.DeleteConsumerGroupRequest;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.ExplainDeliveryRequest;
+import io.mq.proto.FetchOffsetsRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.SeekRequest;
+import io.mq.proto.SubscribeRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/**
+ * The routing information in a call's first request, which determines the node that serves the call.
+ *
+ * @param group the consumer group, or an empty string for a consumer without a group
+ * @param topics the topics that the serving node must know before the call starts
+ * @param wantsMessages whether this is a Subscribe call or a Consume call in log mode
+ * @param shard the shard to read from, if the call reads only one shard
+ */
+public record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard) {
+
+    /**
+     * The address of a malformed request. The choice of node does not matter, because every node rejects the request.
+     */
+    private static final RequestAddress ANYWHERE = ofGroup("");
+
+    private static final Map<String, Reading> BY_METHOD = Map.of(
+            MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
+            bytes -> {
+                SubscribeRequest request = SubscribeRequest.parseFrom(bytes);
+                return of(request.getConsumerGroup(), List.of(request.getTopic()))
+                        .wantingMessages(OptionalInt.empty());
+            },
+            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
+            bytes -> {
+                ConsumeInit init = ConsumeRequest.parseFrom(bytes).getInit();
+                return init.getAckMode() == AckMode.QUEUE ? of(init) : of(init).wantingMessages(shardOf(init));
+            },
+            MessageQueueServiceGrpc.getJoinMethod().getFullMethodName(),
+            bytes -> of(ConsumeRequest.parseFrom(bytes).getInit()),
+            MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName(),
+            bytes -> ofGroup(CommitOffsetRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getFetchOffsetsMethod().getFullMethodName(),
+            bytes -> ofGroup(FetchOffsetsRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getSeekMethod().getFullMethodName(),
+            bytes -> ofGroup(SeekRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getDescribeConsumerGroupMethod().getFullMethodName(),
+            bytes -> ofGroup(DescribeConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getDeleteConsumerGroupMethod().getFullMethodName(),
+            bytes -> ofGroup(DeleteConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getAlterConsumerGroupMethod().getFullMethodName(),
+            bytes -> ofGroup(AlterConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
+            MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
+            bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
+
+    private interface Reading {
+        RequestAddress of(byte[] request) throws InvalidProtocolBufferException;
+    }
+
+    public static RequestAddress of(ConsumeInit init) {
+        return of(init.getConsumerGroup(), init.getTopicsList());
+    }
+
+    public static OptionalInt shardOf(ConsumeInit init) {
+        return init.hasShard() ? OptionalInt.of(init.getShard()) : OptionalInt.empty();
+    }
+
+    private static RequestAddress ofGroup(String group) {
+        return of(group, List.of());
+    }
+
+    private static RequestAddress of(String group, List<String> topics) {
+        return new RequestAddress(group, topics, false, OptionalInt.empty());
+    }
+
+    private RequestAddress wantingMessages(OptionalInt ofShard) {
+        return new RequestAddress(group, topics, true, ofShard);
+    }
+
+    /** Returns the key that selects the coordinator: the group's name, or the first topic if there is no group. */
+    public String coordinatorKey() {
+        return group.isEmpty() && !topics.isEmpty() ? topics.get(0) : group;
+    }
+
+    /**
+     * Returns whether this node has enough metadata to route the call. To deliver messages, it must also know the
+     * group, because a newly created group may be a queue group or have a filter.
+     */
+    public boolean isKnownTo(Broker broker) {
+        return broker.knowsTopics(topics)
+                && (!wantsMessages || shard.isPresent() || group.isEmpty() || broker.knowsGroup(group));
+    }
+
+    /** Returns the leadership of the shard whose leader serves the call, or {@link Leadership#ALONE} for this node. */
+    public Leadership server(Broker broker) {
+        if (shard.isPresent()) {
+            List<Leadership> shards = broker.leaderships();
+            int number = shard.getAsInt();
+            return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
+        }
+        return wantsMessages && broker.servesFetchSessions() && !broker.isQueueGroup(group)
+                ? Leadership.ALONE
+                : broker.groupCoordinator(coordinatorKey());
+    }
+
+    /** Returns whether calls of this method are routed by their first request. */
+    public static boolean isIn(String method) {
+        return BY_METHOD.containsKey(method);
+    }
+
+    public static RequestAddress of(String method, byte[] request) {
+        try {
+            return BY_METHOD.get(method).of(request);
+        } catch (InvalidProtocolBufferException e) {
+            return ANYWHERE;
+        }
+    }
+
+    /** Returns whether the first request of a {@code Consume} call selects queue mode. */
+    public static boolean beginsQueueStream(byte[] request) {
+        try {
+            return ConsumeRequest.parseFrom(request).getInit().getAckMode() == AckMode.QUEUE;
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.mq.grpc.wire;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+
+/**
+ * Limits the number of fields and list elements in a large request before it is parsed. An empty list element takes 2
+ * bytes on the wire but about 100 on the heap, so the request size limit alone does not bound memory use.
+ */
+public final class RequestElements {
+
+    /** Exceeds 100,000, the highest value of {@code mq.limits.headers-max}. All other lists have lower limits. */
+    public static final int MAX = 128 << 10;
+
+    /** A request up to this size cannot exceed {@link #MAX} elements, so it is not checked. */
+    static final int UNCOUNTED_BYTES_MAX = 2 * MAX;
+
+    private final CodedInputStream in;
+    private int count;
+
+    private RequestElements(InputStream request) {
+        this.in = CodedInputStream.newInstance(request);
+    }
+
+    /**
+     * @param request must support {@link InputStream#mark}; it is reset to its start after the check
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if the request has too many elements
+     */
+    static void requireFew(Descriptor type, InputStream request) throws IOException {
+        request.mark(Integer.MAX_VALUE);
+        try {
+            new RequestElements(request).count(type);
+        } catch (InvalidProtocolBufferException malformed) {
+            // The protobuf parser will fail at the same position and report the error.
+        }
+        request.reset();
+    }
+
+    private void count(Descriptor type) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            boolean isDelimited = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            add(1);
+            if (!isDelimited || field == null || field.isMapField()) {
+                in.skipField(tag);
+            } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                count(field.getMessageType());
+                in.popLimit(outer);
+            } else {
+                int bytes = in.readRawVarint32();
+                in.skipRawBytes(bytes);
+                add(field.isPackable() ? bytes : 0);
+            }
+        }
+    }
+
+    private void add(int elements) {
+        count += elements;
+        if (count > MAX) {
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "the request has more than %d fields and list elements; split it into several calls".formatted(MAX),
+                    Map.of("field", "request", "max", Integer.toString(MAX)));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.mq.grpc.wire;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.rpc.BadRequest;
+import com.google.rpc.BadRequest.FieldViolation;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
+import com.google.rpc.Status;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Kind;
+import io.mq.core.error.Reason;
+import io.mq.proto.Failed;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Maps broker errors to and from gRPC statuses. No other class does this mapping. */
+public final class StatusMapping {
+
+    /** The {@link ErrorInfo} domain, which identifies the error reasons as mq's. */
+    static final String DOMAIN = "mq";
+
+    private static final Logger LOG = System.getLogger(StatusMapping.class.getName());
+
+    private static final Metadata.Key<byte[]> DETAILS =
+            Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    private StatusMapping() {}
+
+    /** Closes a call with the status for the given error. For calls that have no {@code StreamObserver}. */
+    public static void close(ServerCall<?, ?> call, Throwable reason) {
+        if (Failures.cause(reason) instanceof BrokerException refusal) {
+            // Build the status directly. Creating a gRPC exception would capture a deep stack trace for each rejection.
+            Status details = toStatus(refusal);
+            Metadata trailers = new Metadata();
+            trailers.put(DETAILS, details.toByteArray());
+            call.close(io.grpc.Status.fromCodeValue(details.getCode()).withDescription(details.getMessage()), trailers);
+            return;
+        }
+        StatusRuntimeException status = toException(reason);
+        Metadata trailers = status.getTrailers();
+        call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
+    }
+
+    public static StatusRuntimeException toException(Throwable failure) {
+        Throwable cause = Failures.cause(failure);
+        return cause instanceof StatusRuntimeException status
+                ? status
+                : StatusProto.toStatusRuntimeException(toStatus(refusal(cause)));
+    }
+
+    /** Converts an error to a {@link Failed} message, which reports one failed operation without ending the call. */
+    public static Failed toFailed(Throwable failure) {
+        BrokerException refusal = refusal(Failures.cause(failure));
+        Failed.Builder failed = Failed.newBuilder()
+                .setCode(codeOf(refusal.reason().kind()).value())
+                .setReason(refusal.reason().name())
+                .setMessage(refusal.getMessage())
+                .setRetryable(isRetryable(refusal.reason()));
+        refusal.retryAfter().ifPresent(delay -> failed.setRetryAfter(Times.toProto(delay)));
+        return failed.build();
+    }
+
+    /**
+     * Returns whether a retry may succeed. After a sequence gap, it may succeed once the earlier batches are stored.
+     */
+    private static boolean isRetryable(Reason reason) {
+        return switch (reason.kind()) {
+            case RESOURCE_EXHAUSTED, UNAVAILABLE, OUTCOME_UNKNOWN -> true;
+            default -> reason == Reason.SEQUENCE_GAP;
+        };
+    }
+
+    /** Returns whether the trailers contain error details, which means that an mq node sent the status and not gRPC. */
+    public static boolean hasDetails(Metadata trailers) {
+        return StatusProto.fromStatusAndTrailers(io.grpc.Status.UNAVAILABLE, trailers)
+                        .getDetailsCount()
+                > 0;
+    }
+
+    /**
+     * Converts another node's error status back to a broker error. Returns empty if gRPC itself generated the status,
+     * or if this node does not know the reason.
+     */
+    public static Optional<BrokerException> fromStatus(Throwable failure) {
+        Status status = StatusProto.fromThrowable(failure);
+        if (status == null) {
+            return Optional.empty();
+        }
+        return detail(status, ErrorInfo.class)
+                .flatMap(info -> Arrays.stream(Reason.values())
+                        .filter(reason -> reason.name().equals(info.getReason()))
+                        .findAny()
+                        .map(reason -> BrokerException.of(reason, status.getMessage(), info.getMetadataMap())))
+                .map(refusal -> detail(status, RetryInfo.class)
+                        .map(RetryInfo::getRetryDelay)
+                        .map(delay -> refusal.retryAfter(Duration.ofSeconds(delay.getSeconds(), delay.getNanos())))
+                        .orElse(refusal));
+    }
+
+    private static <T extends Message> Optional<T> detail(Status status, Class<T> type) {
+        Optional<Any> packed = status.getDetailsList().stream()
+                .filter(detail -> detail.is(type))
+                .findFirst();
+        try {
+            return packed.isPresent() ? Optional.of(packed.get().unpack(type)) : Optional.empty();
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static BrokerException refusal(Throwable cause) {
+        if (cause instanceof BrokerException refused) {
+            return refused;
+        }
+        LOG.log(Level.ERROR, "A call failed with an unexpected error", cause);
+        return BrokerException.of(Reason.INTERNAL, "internal error: " + cause);
+    }
+
+    private static Status toStatus(BrokerException e) {
+        Status.Builder status = Status.newBuilder()
+                .setCode(codeOf(e.reason().kind()).value())
+                .setMessage(e.getMessage())
+                .addDetails(Any.pack(ErrorInfo.newBuilder()
+                        .setReason(e.reason().name())
+                        .setDomain(DOMAIN)
+                        .putAllMetadata(e.metadata())
+                        .build()));
+        String field = e.metadata().get("field");
+        if (field != null) {
+            status.addDetails(Any.pack(BadRequest.newBuilder()
+                    .addFieldViolations(FieldViolation.newBuilder()
+                            .setField(field)
+                            .setReason(e.reason().name())
+                            .setDescription(e.getMessage()))
+                    .build()));
+        }
+        e.retryAfter()
+                .ifPresent(delay -> status.addDetails(Any.pack(RetryInfo.newBuilder()
+                        .setRetryDelay(Times.toProto(delay))
+                        .build())));
+        return status.build();
+    }
+
+    private static Code codeOf(Kind kind) {
+        return switch (kind) {
+            case NOT_FOUND -> Code.NOT_FOUND;
+            case ALREADY_EXISTS -> Code.ALREADY_EXISTS;
+            case INVALID_ARGUMENT -> Code.INVALID_ARGUMENT;
+            case OUT_OF_RANGE -> Code.OUT_OF_RANGE;
+            case FAILED_PRECONDITION -> Code.FAILED_PRECONDITION;
+            case ABORTED -> Code.ABORTED;
+            case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
+            case UNAVAILABLE -> Code.UNAVAILABLE;
+            // As after a deadline, the caller does not know whether the request took effect and must handle both cases.
+            case OUTCOME_UNKNOWN -> Code.DEADLINE_EXCEEDED;
+            case DATA_LOSS -> Code.DATA_LOSS;
+            case UNAUTHENTICATED -> Code.UNAUTHENTICATED;
+            case PERMISSION_DENIED -> Code.PERMISSION_DENIED;
+            case INTERNAL -> Code.INTERNAL;
+        };
+    }
+}

@@ -1,0 +1,101 @@
+package io.mq.grpc.wire;
+
+import com.google.protobuf.CodedOutputStream;
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Streams a protobuf message that consists of stored batches and a few other fields. The stored bytes are already the
+ * encoding of field 1, {@code repeated RecordBatch batches}, so they are copied to the socket buffers unchanged.
+ */
+public final class StoredBatches extends InputStream implements KnownLength, Drainable {
+
+    private final byte[] before;
+    private final ByteBuffer batches;
+    private final byte[] behind;
+    private InputStream content;
+
+    private StoredBatches(byte[] before, ByteBuffer batches, byte[] behind) {
+        this.before = before;
+        this.batches = batches;
+        this.behind = behind;
+    }
+
+    /** Writes the protobuf fields that accompany the batches. */
+    public interface Fields {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
+    /** Returns a top-level message with the batches followed by the given fields. */
+    public static StoredBatches message(ByteBuffer batches, Fields behind) {
+        return new StoredBatches(new byte[0], batches, encode(behind));
+    }
+
+    /** Returns an outer message whose only field, {@code number}, holds the batches followed by the given fields. */
+    static StoredBatches field(int number, ByteBuffer batches, Fields behind) {
+        byte[] rest = encode(behind);
+        byte[] before = encode(out -> {
+            out.writeTag(number, 2);
+            out.writeUInt32NoTag(batches.remaining() + rest.length);
+        });
+        return new StoredBatches(before, batches, rest);
+    }
+
+    private static byte[] encode(Fields fields) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
+        try {
+            fields.writeTo(out);
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    @Override
+    public int drainTo(OutputStream target) throws IOException {
+        int size = available();
+        target.write(before);
+        target.write(batches.array(), batches.arrayOffset() + batches.position(), batches.remaining());
+        target.write(behind);
+        return size;
+    }
+
+    @Override
+    public int available() {
+        return before.length + batches.remaining() + behind.length;
+    }
+
+    @Override
+    public int read() throws IOException {
+        return content().read();
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        int count = content().readNBytes(target, offset, length);
+        return count == 0 && length > 0 ? -1 : count;
+    }
+
+    private InputStream content() {
+        if (content == null) {
+            content = new SequenceInputStream(Collections.enumeration(List.of(
+                    new ByteArrayInputStream(before),
+                    new ByteArrayInputStream(
+                            batches.array(), batches.arrayOffset() + batches.position(), batches.remaining()),
+                    new ByteArrayInputStream(behind))));
+        }
+        return content;
+    }
+}

@@ -1,0 +1,82 @@
+package io.mq.grpc.wire;
+
+import io.mq.core.broker.topic.Shredded;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import io.mq.proto.RetiredMasterKey;
+import io.mq.proto.ShredTopicResponse;
+import io.mq.proto.TopicSummary;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** Converts topic settings and descriptions to and from protobuf messages. */
+public final class TopicMessages {
+
+    private TopicMessages() {}
+
+    public static TopicConfig config(io.mq.proto.TopicConfig config) {
+        return TopicConfig.asked(
+                        Times.optional("config.retention", config.hasRetention(), config.getRetention()),
+                        config.hasRetentionBytes() ? OptionalLong.of(config.getRetentionBytes()) : OptionalLong.empty(),
+                        config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),
+                        config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty())
+                .withLifetime(new Lifetime(
+                        Times.optional("config.ttl", config.hasTtl(), config.getTtl()),
+                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty()));
+    }
+
+    private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
+        io.mq.proto.TopicConfig.Builder response = io.mq.proto.TopicConfig.newBuilder();
+        config.shownRetention().map(Times::toProto).ifPresent(response::setRetention);
+        config.shownRetentionBytes().ifPresent(response::setRetentionBytes);
+        config.messageBytesMax().ifPresent(response::setMessageBytesMax);
+        config.validateCompressed().ifPresent(response::setValidateCompressed);
+        config.lifetime().ttl().map(Times::toProto).ifPresent(response::setTtl);
+        config.lifetime().keepUnsettled().ifPresent(response::setKeepUnsettled);
+        return response.build();
+    }
+
+    public static TopicSummary toSummary(TopicDescription description) {
+        return TopicSummary.newBuilder()
+                .setName(description.topic().name())
+                .setPartitions(description.topic().partitions())
+                .setMessages(description.messages())
+                .setBytes(description.bytes())
+                .build();
+    }
+
+    public static io.mq.proto.TopicDescription toProto(TopicDescription description) {
+        io.mq.proto.TopicDescription.Builder response = io.mq.proto.TopicDescription.newBuilder()
+                .setName(description.topic().name())
+                .setId(description.topic().id())
+                .setScheduled(description.scheduled())
+                .setConfig(toProto(description.topic().config()))
+                .setCreatedAt(Times.toProto(description.topic().createdAt()))
+                .setMessages(description.messages())
+                .setBytes(description.bytes());
+        description.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
+    }
+
+    private static io.mq.proto.PartitionDescription toProto(PartitionDescription partition) {
+        return io.mq.proto.PartitionDescription.newBuilder()
+                .setPartition(partition.partition())
+                .setStartOffset(partition.start())
+                .setEndOffset(partition.end())
+                .setBytes(partition.bytes())
+                .build();
+    }
+
+    public static ShredTopicResponse toProto(Shredded shredded) {
+        ShredTopicResponse.Builder message = ShredTopicResponse.newBuilder()
+                .setMasterKey(shredded.masterKey())
+                .setComplete(shredded.isComplete());
+        shredded.destroy()
+                .forEach(key -> message.addDestroy(
+                        RetiredMasterKey.newBuilder().setName(key.name()).setLine(key.line())));
+        return message.build();
+    }
+}

@@ -1,8 +1,0 @@
-package io.mq.system.chaos;
-
-/** A producer or consumer that keeps its state across connections, so that it can resume after a server restart. */
-interface Client {
-
-    /** Works until the connection breaks or is closed. */
-    void use(Connection connection);
-}

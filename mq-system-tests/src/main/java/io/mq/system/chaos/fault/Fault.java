@@ -1,0 +1,36 @@
+package io.mq.system.chaos.fault;
+
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.StuckException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A fault of a cluster, with the steps that inject and repair it.
+ *
+ * @param victims the nodes that are fully or partly affected
+ * @param role a label for the report, such as whether a victim was the leader, the coordinator or both
+ * @param duration the time between injection and repair
+ */
+public record Fault(FaultKind kind, List<Node> victims, String role, Step inject, Duration duration, Step repair) {
+
+    /** Three nodes that start at once take a minute, and several times as long on a busy machine. */
+    public static final Duration READY_LIMIT = Duration.ofMinutes(8);
+
+    /** An action on nodes or on the network. */
+    public interface Step {
+        void run() throws IOException, InterruptedException, StuckException;
+    }
+
+    /** Returns a description such as {@code cut of n1 (leader) for 4.2 s}. */
+    public String describe() {
+        return "%s of %s (%s) for %.1f s"
+                .formatted(
+                        kind.text(),
+                        victims.stream().map(Node::id).collect(Collectors.joining(", ")),
+                        role,
+                        duration.toMillis() / 1000.0);
+    }
+}

@@ -1,0 +1,2 @@
+/** The faults that a chaos run injects into a cluster, including a rolling upgrade. */
+package io.mq.system.chaos.fault;

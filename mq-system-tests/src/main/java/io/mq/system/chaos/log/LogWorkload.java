@@ -1,0 +1,364 @@
+package io.mq.system.chaos.log;
+
+import io.mq.system.chaos.workload.Client;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.FailedCalls;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.GroupLedger;
+import io.mq.system.chaos.workload.Pace;
+import io.mq.system.chaos.workload.Workload;
+
+import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeTopicRequest;
+import io.mq.proto.FetchOffsetsRequest;
+import io.mq.proto.GroupPartition;
+import io.mq.proto.PartitionDescription;
+import io.mq.proto.TopicConfig;
+import io.mq.testkit.process.Login;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A workload of producers and log groups, with a ledger for each partition. */
+public final class LogWorkload implements Workload {
+
+    /** The producer mode of each partition. */
+    private static final List<ProducerMode> OF_ONE_SERVER = List.of(
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.SERIAL,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.IDEMPOTENT);
+
+    /** A cluster gets fewer producers than a single node, because every node stores every message. */
+    private static final List<ProducerMode> OF_A_CLUSTER = List.of(
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.SERIAL_WITH_FAILOVER,
+            ProducerMode.PIPELINED,
+            ProducerMode.PIPELINED,
+            ProducerMode.IDEMPOTENT);
+
+    /** The idempotent producer pauses, so that its messages do not dominate the checks. */
+    private static final Pace IDEMPOTENT_PACE = new Pace(64, Duration.ofMillis(10));
+
+    /** This rate leaves idle CPU time, so that gaps measure the cluster and not CPU contention. */
+    private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
+
+    /**
+     * At this rate, retention deletes nothing before the groups and checks have read it, even if a round takes minutes.
+     */
+    private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
+
+    /** Each serial message needs its own Raft commit, which costs as much as a burst of pipelined messages. */
+    private static final Pace LIGHT_SERIAL_PACE = new Pace(1, Duration.ofMillis(150));
+
+    private static final int CONSUMERS = 2;
+
+    /**
+     * The retention size of a partition. It far exceeds the traffic of one round, so that messages are checked before
+     * they are deleted. It is small enough that a long run fits on a disk and that kills interrupt retention.
+     */
+    static final long KEPT_BYTES = 64 << 20;
+
+    /** Long enough for several retention runs. */
+    private static final Duration RETENTION_SETTLES = RETENTION_INTERVAL.multipliedBy(10);
+
+    /** A thread for each partition while logs are checked. */
+    private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "log-check");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final List<PartitionLedger> ledgers = new ArrayList<>();
+    private final List<Client> clients = new ArrayList<>();
+    private final List<LogCheck> checks = new ArrayList<>();
+    private final List<SerialProducer> serial = new ArrayList<>();
+    private final FailedCalls failedCalls = new FailedCalls();
+
+    /** A group with several members, whose commits are checked. */
+    private final GroupLedger group;
+
+    /**
+     * The group of the consumer that measures gaps. It has no other member, which could hold partitions at a failed
+     * node.
+     */
+    private final GroupLedger watchingGroup;
+
+    /** The group of the long-lived Java consumer. */
+    private final GroupLedger longLivedGroup;
+
+    private final GroupConsumer watcher;
+    private final Map<GroupLedger, RebalancingGroup> rebalancing = new LinkedHashMap<>();
+    private final List<ProducerMode> partitions;
+    private final Pace idempotentPace;
+    private final long seed;
+
+    /** The producer that outlives the servers; null before the first one starts. */
+    private IdempotentLoadProducer idempotent;
+
+    /** Null unless the long-lived consumer has been started. */
+    private LongLivedConsumer longLived;
+
+    /** Whether all groups must keep up with the producers. This also adds the long-lived Java consumer. */
+    private boolean isKeptUpWith;
+
+    private int rebalancingGroups;
+
+    private LogWorkload(long seed, List<ProducerMode> partitions, Pace serialPace, Pace pipelinedPace, Pace idempotentPace) {
+        this.seed = seed;
+        this.partitions = partitions;
+        this.idempotentPace = idempotentPace;
+        for (int partition = 0; partition < partitions.size(); partition++) {
+            ProducerMode mode = partitions.get(partition);
+            PartitionLedger ledger = new PartitionLedger();
+            ledgers.add(ledger);
+            if (mode == ProducerMode.SERIAL || mode == ProducerMode.SERIAL_WITH_FAILOVER) {
+                serial.add(new SerialProducer(TOPIC, partition, seed, serialPace, ledger, failedCalls));
+            } else if (mode == ProducerMode.PIPELINED) {
+                clients.add(new PipelinedProducer(TOPIC, partition, seed, pipelinedPace, ledger, failedCalls));
+            }
+            checks.add(new LogCheck(TOPIC, partition, seed, ledger, mode));
+        }
+        clients.addAll(serial);
+        this.group = new GroupLedger("chaos-group", partitions.size());
+        this.watchingGroup = new GroupLedger("chaos-watcher", partitions.size());
+        this.longLivedGroup = new GroupLedger("chaos-lasting", partitions.size());
+        for (int i = 0; i < CONSUMERS; i++) {
+            clients.add(new GroupConsumer(TOPIC, "consumer-" + i, group, failedCalls));
+        }
+        this.watcher = new GroupConsumer(TOPIC, "watcher", watchingGroup, failedCalls);
+    }
+
+    /** Returns a workload that saturates a single node. */
+    public static LogWorkload ofOneServer(long seed) {
+        return new LogWorkload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, IDEMPOTENT_PACE);
+    }
+
+    /** Returns a workload that leaves a small cluster enough CPU time for elections. */
+    public static LogWorkload ofACluster(long seed) {
+        return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
+    }
+
+    /** As {@link #ofACluster}, but the producers leave CPU time for a node that restarts. */
+    public static LogWorkload paced(long seed) {
+        Pace bursts = new Pace(32, Duration.ofMillis(400));
+        return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(50)), bursts, bursts);
+    }
+
+    /**
+     * Returns a workload that all consumer groups can keep up with.
+     *
+     * @param rebalancingGroups the number of additional groups whose members keep joining and leaving
+     */
+    public static LogWorkload light(long seed, int rebalancingGroups) {
+        LogWorkload workload = new LogWorkload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
+        workload.isKeptUpWith = true;
+        workload.rebalancingGroups = rebalancingGroups;
+        return workload;
+    }
+
+    @Override
+    public List<SerialProducer> serialProducers() {
+        return serial;
+    }
+
+    @Override
+    public GroupConsumer watcher() {
+        return watcher;
+    }
+
+    @Override
+    public List<Client> clients() {
+        return clients;
+    }
+
+    @Override
+    public long acknowledged() {
+        return ledgers.stream().mapToLong(PartitionLedger::acknowledged).sum();
+    }
+
+    @Override
+    public long duplicated() {
+        return checks.stream().mapToLong(LogCheck::duplicated).sum();
+    }
+
+    @Override
+    public void create(Connection connection) {
+        RETRY.call(() -> connection
+                .blocking()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(TOPIC)
+                        .setPartitions(partitions.size())
+                        .setConfig(TopicConfig.newBuilder().setRetentionBytes(KEPT_BYTES))
+                        .build()));
+    }
+
+    @Override
+    public void publishFirst(Connection connection) {
+        serial.get(0).publishNext(connection);
+    }
+
+    @Override
+    public void resume(List<String> addresses, Login login, Findings findings) {
+        if (idempotent == null) {
+            addRebalancingGroups(addresses, login, findings);
+            int partition = partitions.indexOf(ProducerMode.IDEMPOTENT);
+            PartitionLedger ledger = ledgers.get(partition);
+            idempotent = IdempotentLoadProducer.start(addresses, login, TOPIC, partition, seed, idempotentPace, ledger);
+        }
+        idempotent.setPaused(false);
+        if (isKeptUpWith && longLived == null) {
+            longLived = LongLivedConsumer.start(addresses, login, TOPIC, longLivedGroup);
+        }
+    }
+
+    /** The first of these groups also has a member that uses {@code Subscribe}. */
+    private void addRebalancingGroups(List<String> addresses, Login login, Findings findings) {
+        for (int i = 0; i < rebalancingGroups; i++) {
+            GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
+            List<String> inTurn = new ArrayList<>(addresses);
+            Collections.rotate(inTurn, i);
+            rebalancing.put(ledger, RebalancingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
+            if (i == 0) {
+                clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
+            }
+        }
+    }
+
+    /** Returns the number of partition assignments so far. */
+    private long assignments() {
+        return rebalancing.values().stream().mapToLong(RebalancingGroup::assignments).sum();
+    }
+
+    @Override
+    public List<GroupLedger> groups() {
+        return longLived == null
+                ? List.of()
+                : Stream.concat(Stream.of(group, watchingGroup, longLivedGroup), rebalancing.keySet().stream())
+                        .toList();
+    }
+
+    @Override
+    public FailedCalls failedCalls() {
+        return failedCalls;
+    }
+
+    @Override
+    public List<Long> acknowledgedEnds() {
+        return ledgers.stream().map(PartitionLedger::end).toList();
+    }
+
+    @Override
+    public void end(Connection connection, Findings findings, PrintStream progress) {
+        rebalancing.values().forEach(RebalancingGroup::close);
+        if (rebalancingGroups > 0) {
+            progress.printf("partitions were assigned %,d times to members of the rebalancing groups%n", assignments());
+        }
+        if (longLived != null) {
+            longLived.close();
+            longLived.failure().ifPresent(failure -> findings.lost(1, "a consumer stopped: " + failure));
+        }
+        if (idempotent != null) {
+            idempotent.close();
+            idempotent.failure().ifPresent(failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
+        }
+    }
+
+    @Override
+    public void check(Connection connection, Findings findings) {
+        if (idempotent != null) {
+            idempotent.setPaused(true);
+        }
+        List<Long> promised = acknowledgedEnds();
+        inParallel(
+                describe(connection),
+                log -> checks.get(log.getPartition())
+                        .check(connection, promised.get(log.getPartition()), log, findings));
+        checkCommitted(connection, findings);
+    }
+
+    @Override
+    public void checkAll(Connection connection, Findings findings) {
+        check(connection, findings);
+        awaitRetention(connection);
+        inParallel(describe(connection), log -> checks.get(log.getPartition()).checkKept(connection, log, findings));
+    }
+
+    private static List<PartitionDescription> describe(Connection connection) {
+        return RETRY.call(() -> connection
+                        .blocking()
+                        .describeTopic(
+                                DescribeTopicRequest.newBuilder().setName(TOPIC).build()))
+                .getTopic()
+                .getPartitionsList();
+    }
+
+    /**
+     * Waits until retention has nothing more to delete, so that nothing disappears while it is read. No messages arrive
+     * meanwhile.
+     */
+    private static void awaitRetention(Connection connection) {
+        List<PartitionDescription> before;
+        List<PartitionDescription> now = describe(connection);
+        do {
+            before = now;
+            LockSupport.parkNanos(RETENTION_SETTLES.toNanos());
+            now = describe(connection);
+        } while (!now.equals(before));
+    }
+
+    /** Runs a check for each partition at the same time, since each waits for its stream most of the time. */
+    private static void inParallel(List<PartitionDescription> logs, Consumer<PartitionDescription> check) {
+        List<CompletableFuture<Void>> running = logs.stream()
+                .map(log -> CompletableFuture.runAsync(() -> check.accept(log), CHECKERS))
+                .toList();
+        running.forEach(CompletableFuture::join);
+    }
+
+    private void checkCommitted(Connection connection, Findings findings) {
+        boolean hasGroup = !RETRY.call(() -> connection
+                        .blocking()
+                        .listConsumerGroups(io.mq.proto.ListConsumerGroupsRequest.getDefaultInstance()))
+                .getConsumerGroupsList()
+                .isEmpty();
+        checkCommitted(hasGroup ? committed(connection) : List.of(), findings);
+    }
+
+    private List<GroupPartition> committed(Connection connection) {
+        return RETRY.call(() -> connection
+                        .blocking()
+                        .fetchOffsets(FetchOffsetsRequest.newBuilder()
+                                .setTopic(TOPIC)
+                                .setConsumerGroup(group.group())
+                                .build()))
+                .getPartitionsList();
+    }
+
+    private void checkCommitted(List<GroupPartition> committed, Findings findings) {
+        long[] offsets = new long[partitions.size()];
+        committed.forEach(partition -> offsets[partition.getPartition()] = partition.getCommittedOffset());
+        for (int i = 0; i < offsets.length; i++) {
+            if (!group.allowsCommitted(i, offsets[i])) {
+                findings.lost(1, "partition %d: committed offset %d is not between the last acknowledged and the last attempted commit".formatted(i, offsets[i]));
+            }
+        }
+    }
+}

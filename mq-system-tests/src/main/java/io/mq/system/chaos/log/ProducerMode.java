@@ -1,0 +1,15 @@
+package io.mq.system.chaos.log;
+
+/** How a producer sends, which determines what its partition may contain. */
+enum ProducerMode {
+    /** Sends one message at a time and retries. Messages are in order and complete, but may be duplicated. */
+    SERIAL,
+    /**
+     * Like SERIAL, but fails over between nodes. A message that a hung node had accepted may be stored after its retry.
+     */
+    SERIAL_WITH_FAILOVER,
+    /** Sends concurrently and never retries. Messages may be reordered or missing, but not duplicated. */
+    PIPELINED,
+    /** Sends concurrently and retries as an idempotent producer. Messages are stored in order and exactly once. */
+    IDEMPOTENT
+}

@@ -1,0 +1,185 @@
+package io.mq.system.chaos.queue;
+
+import io.mq.proto.Settlement.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The observed history of one message in a queue group, and the conclusions that are certain from it.
+ *
+ * <p>Times are logical ticks of the {@link QueueLedger}, whose lock guards this object. A worker may see a delivery
+ * long after the server made it, so the order of observation proves nothing. A delivery happened between its request
+ * and its observation. A settlement took effect between its request and its response. Without a response, it may take
+ * effect at any later time, or never.
+ */
+final class MessageHistory {
+
+    static final int ATTEMPTS_MAX = 5;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final List<Delivery> deliveries = new ArrayList<>();
+
+    /** The message's dead letters, by their offset in the dead-letter topic. */
+    private final Map<Long, DeadLetter> deadLetters = new TreeMap<>();
+
+    record DeadLetter(String cause, int attempts) {}
+
+    /** One lease. A worker chooses one action for it, but may send that settlement several times. */
+    static final class Delivery {
+
+        private final String token;
+        private final int attempt;
+        private final long askedAt;
+        private final long seenAt;
+
+        private Action action = Action.ACTION_UNSPECIFIED;
+        private long sentAt = NEVER;
+        private long answeredAt = NEVER;
+
+        /** The number of times that the settlement was sent and not refused. */
+        private int unrefused;
+
+        private boolean mayBeTakenBack;
+
+        Delivery(String token, int attempt, long askedAt, long seenAt) {
+            this.token = token;
+            this.attempt = attempt;
+            this.askedAt = askedAt;
+            this.seenAt = seenAt;
+        }
+
+        void sent(Action asked, long now) {
+            action = asked;
+            sentAt = Math.min(sentAt, now);
+            unrefused++;
+        }
+
+        void answered(long now) {
+            answeredAt = Math.min(answeredAt, now);
+        }
+
+        void refused() {
+            unrefused--;
+        }
+
+        void allowTakingBack() {
+            mayBeTakenBack = true;
+        }
+
+        private boolean mayHave(Action asked) {
+            return action == asked && unrefused > 0;
+        }
+
+        private boolean mayHaveEnded() {
+            return mayHave(Action.ACK) || mayHave(Action.REJECT) || (mayHave(Action.NACK) && attempt >= ATTEMPTS_MAX);
+        }
+
+        private boolean hasEnded() {
+            return mayHaveEnded() && answeredAt != NEVER;
+        }
+
+        /**
+         * Returns whether this delivery can have happened before the final one. Both can have the same attempt number
+         * only if this lease ended without counting as an attempt.
+         */
+        private boolean mayPrecede(Delivery last) {
+            boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
+            return !hasEnded()
+                    && !token.equals(last.token)
+                    && askedAt < last.answeredAt
+                    && (attempt < last.attempt || (attempt == last.attempt && mayBeFree));
+        }
+
+        @Override
+        public String toString() {
+            String outcome =
+                    unrefused == 0 ? "refused" : answeredAt == NEVER ? "unanswered" : "answered at " + answeredAt;
+            return "attempt %d (%s) requested at %d, seen at %d, %s"
+                    .formatted(
+                            attempt,
+                            token,
+                            askedAt,
+                            seenAt,
+                            sentAt == NEVER ? "not settled" : "%s at %d %s".formatted(action, sentAt, outcome));
+        }
+    }
+
+    void add(Delivery delivery) {
+        deliveries.add(delivery);
+    }
+
+    /** Records a dead letter, and returns whether it is new. */
+    boolean add(long offset, DeadLetter deadLetter) {
+        return deadLetters.put(offset, deadLetter) == null;
+    }
+
+    /** Returns whether the message was delivered after the server had confirmed it as done or dead. */
+    boolean isRedelivered() {
+        return deliveries.stream()
+                .filter(Delivery::hasEnded)
+                .anyMatch(last -> deliveries.stream().anyMatch(other -> other != last && !other.mayPrecede(last)));
+    }
+
+    boolean lacksDeadLetter() {
+        return deadLetters.isEmpty() && deliveries.stream().anyMatch(each -> each.hasEnded() && each.action != Action.ACK);
+    }
+
+    boolean isWronglyDead() {
+        return deadLetters.size() > 1 || !deadLetters.values().stream().allMatch(this::hasCause);
+    }
+
+    private boolean hasCause(DeadLetter deadLetter) {
+        if (deliveries.stream().anyMatch(each -> each.hasEnded() && each.action == Action.ACK)) {
+            return false;
+        }
+        return switch (deadLetter.cause) {
+            case "rejected" -> lastAttempt().anyMatch(each -> each.mayHave(Action.REJECT));
+            case "attempts_exhausted" ->
+                lastAttempt().anyMatch(each -> each.mayHave(Action.NACK) && each.attempt == ATTEMPTS_MAX);
+            case "lease_expired" -> deadLetter.attempts == ATTEMPTS_MAX;
+            default -> false;
+        };
+    }
+
+    /** Returns whether the history allows the group to treat the message as done or dead. */
+    boolean mayBeFinished() {
+        return !deadLetters.isEmpty()
+                || deliveries.stream().anyMatch(Delivery::hasEnded)
+                || lastAttempt().anyMatch(each -> each.mayHave(Action.ACK));
+    }
+
+    /** Returns whether this message was delivered before the previous one with its key can have been done or dead. */
+    boolean overtakes(MessageHistory earlier) {
+        return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();
+    }
+
+    private long earliestEnd() {
+        if (deadLetters.values().stream().anyMatch(deadLetter -> deadLetter.cause.equals("lease_expired"))) {
+            return deliveries.stream().mapToLong(each -> each.askedAt).max().orElse(0);
+        }
+        return Stream.concat(
+                        deliveries.stream().filter(Delivery::hasEnded),
+                        lastAttempt().filter(Delivery::mayHaveEnded))
+                .mapToLong(each -> each.sentAt)
+                .min()
+                .orElse(NEVER);
+    }
+
+    /**
+     * Returns the deliveries of the latest attempt. An unanswered settlement of an earlier attempt cannot have been
+     * final, because the message was delivered again.
+     */
+    private Stream<Delivery> lastAttempt() {
+        int last = deliveries.stream().mapToInt(each -> each.attempt).max().orElse(0);
+        return deliveries.stream().filter(each -> each.attempt == last);
+    }
+
+    @Override
+    public String toString() {
+        return "deliveries %s, dead letters %s".formatted(deliveries, deadLetters);
+    }
+}

@@ -1,0 +1,201 @@
+package io.mq.system.chaos.queue;
+
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.FailedCalls;
+import io.mq.system.chaos.workload.GapClock;
+import io.mq.system.chaos.workload.Probe;
+
+import com.google.protobuf.ByteString;
+import io.mq.proto.DeliveryState;
+import io.mq.proto.Message;
+import io.mq.proto.SettleResult;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import io.mq.system.chaos.workload.QueueReport.Count;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * A member of the queue group. It acks most messages; now and then it nacks, releases, rejects, hangs, crashes or
+ * leaves.
+ */
+final class QueueWorker implements Probe {
+
+    /** Short enough to expire between a server's start and its kill. */
+    static final int LEASE_MILLIS = 1000;
+
+    /** Long enough for a token to be settled after an election or a quick restart. */
+    private static final int STEADY_LEASE_MILLIS = 15_000;
+
+    private static final Duration HANG = Duration.ofMillis(LEASE_MILLIS * 3 / 2);
+
+    /** On average, each kind of worker fault hits one in this many batches. */
+    private static final int MISHAP_ODDS = 40;
+
+    /** Processing takes time, so that a premature delivery of a key's next message can be observed. */
+    private static final int WORK_MILLIS_MAX = 100;
+
+    enum Kind {
+        STREAM,
+        /** Uses a stream that delivers several messages with the same key at once. */
+        KEY_RUNS,
+        UNARY,
+        /** Uses unary calls and a long lease, and never hangs, crashes or leaves. */
+        STEADY
+    }
+
+    private record Task(Message message, MessageHistory.Delivery delivery, Action action) {
+
+        Settlement as(Action asked) {
+            return Settlement.newBuilder()
+                    .setToken(message.getToken())
+                    .setAction(asked)
+                    .build();
+        }
+    }
+
+    private final Kind kind;
+    private final Random random;
+    private final QueueLedger ledger;
+    private final FailedCalls failedCalls;
+    private final GapClock gaps;
+
+    /** The settlements that are unsent or unanswered. They are retried on the next connection if necessary. */
+    private final List<Task> tasks = new ArrayList<>();
+
+    /** Creates a worker that records each confirmed ack in {@code gaps}. */
+    QueueWorker(Kind kind, Random random, QueueLedger ledger, FailedCalls failedCalls, GapClock gaps) {
+        this.kind = kind;
+        this.random = random;
+        this.ledger = ledger;
+        this.failedCalls = failedCalls;
+        this.gaps = gaps;
+    }
+
+    @Override
+    public void use(Connection connection) {
+        failedCalls.repeatUntilFailure(() -> {
+            try (Leases leases = open(connection)) {
+                var unused = settle(leases);
+                boolean isAlive = true;
+                while (isAlive) {
+                    isAlive = workOnBatch(connection, leases);
+                }
+            }
+        });
+    }
+
+    Leases open(Connection connection) {
+        String name = kind + "-" + ledger.now();
+        return switch (kind) {
+            case STREAM, KEY_RUNS -> StreamLeases.open(connection, ledger, name, kind == Kind.KEY_RUNS);
+            case UNARY -> new UnaryLeases(connection, ledger, name, LEASE_MILLIS);
+            case STEADY -> new UnaryLeases(connection, ledger, name, STEADY_LEASE_MILLIS);
+        };
+    }
+
+    /** Leases and settles one batch. Returns false if the worker crashed or left. */
+    boolean workOnBatch(Connection connection, Leases leases) {
+        Leases.Leased leased = leases.take();
+        List<Message> waiting = begin(leased.messages(), leased.askedAt());
+        connection.pause(Duration.ofMillis(random.nextInt(WORK_MILLIS_MAX)));
+        if (kind != Kind.STEADY && !tasks.isEmpty() && !survives(connection, leases)) {
+            tasks.clear();
+            return false;
+        }
+        while (true) {
+            Set<ByteString> failedKeys = settle(leases);
+            waiting.removeIf(message -> failedKeys.contains(message.getKey()));
+            if (waiting.isEmpty()) {
+                return true;
+            }
+            waiting = begin(waiting, leased.askedAt());
+            // The run's lease may have expired before the ack, which costs only its first message an attempt.
+            allowTakingBack();
+        }
+    }
+
+    /** Creates tasks for the messages, and returns those of key runs that must wait for their predecessor's ack. */
+    private List<Message> begin(List<Message> messages, long askedAt) {
+        List<Message> waiting = new ArrayList<>();
+        Set<ByteString> keys = new HashSet<>();
+        for (Message message : messages) {
+            if (kind == Kind.KEY_RUNS && message.hasKey() && !keys.add(message.getKey())) {
+                waiting.add(message);
+            } else {
+                tasks.add(new Task(message, ledger.delivered(message, askedAt), choose(message)));
+            }
+        }
+        return waiting;
+    }
+
+    private Action choose(Message message) {
+        return switch (random.nextInt(100)) {
+            case 0 -> Action.REJECT;
+            case 1, 2 -> Action.RELEASE;
+            case 3, 4, 5, 6, 7 -> Action.NACK;
+            default -> message.containsHeaders(QueueLoadProducer.POISON) ? Action.NACK : Action.ACK;
+        };
+    }
+
+    private boolean survives(Connection connection, Leases leases) {
+        switch (random.nextInt(MISHAP_ODDS)) {
+            case 0 -> {
+                ledger.count(Count.CRASHES);
+                return false;
+            }
+            case 1 -> {
+                allowTakingBack();
+                leases.leave();
+                return false;
+            }
+            case 2 -> {
+                ledger.count(Count.HANGS);
+                connection.pause(HANG);
+            }
+            case 3 ->
+                leases.settle(tasks.stream().map(task -> task.as(Action.RENEW)).toList());
+            default -> {}
+        }
+        return true;
+    }
+
+    private void allowTakingBack() {
+        tasks.forEach(task -> ledger.mayBeTakenBack(task.delivery));
+    }
+
+    /** Sends the pending settlements, and returns the keys of the messages that are not known to be acked. */
+    private Set<ByteString> settle(Leases leases) {
+        Set<ByteString> failedKeys = new HashSet<>();
+        if (tasks.isEmpty()) {
+            return failedKeys;
+        }
+        List<Task> sent = List.copyOf(tasks);
+        sent.forEach(task -> ledger.settling(task.delivery, task.action));
+        Iterator<SettleResult> results = leases.settle(
+                        sent.stream().map(task -> task.as(task.action)).toList())
+                .iterator();
+        for (Task task : sent) {
+            SettleResult result = results.next();
+            if (ledger.settled(task.delivery, result)) {
+                tasks.remove(task);
+            }
+            if (result.getState() == DeliveryState.DONE) {
+                gaps.moved(System.nanoTime());
+            } else {
+                failedKeys.add(task.message.getKey());
+            }
+        }
+        return failedKeys;
+    }
+
+    @Override
+    public GapClock gaps() {
+        return gaps;
+    }
+}

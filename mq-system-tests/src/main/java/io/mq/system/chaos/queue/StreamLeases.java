@@ -1,0 +1,127 @@
+package io.mq.system.chaos.queue;
+
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Workload;
+
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.mq.proto.AckMode;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Message;
+import io.mq.proto.SettleResult;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlements;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Leases and settles messages on a {@code Consume} stream. */
+final class StreamLeases implements Leases, ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
+
+    /** Longer than any fault keeps a node from answering. */
+    private static final int ANSWER_MILLIS_MAX = 20_000;
+
+    private final long openedAt;
+    private final BlockingQueue<List<Message>> leased = new LinkedBlockingQueue<>();
+    private final BlockingQueue<List<SettleResult>> settled = new LinkedBlockingQueue<>();
+    private ClientCallStreamObserver<ConsumeRequest> call;
+    private boolean hasLeft;
+
+    /** The stream's final status. An empty list in each queue signals that it is set. */
+    private volatile Status end = Status.OK;
+
+    private StreamLeases(long openedAt) {
+        this.openedAt = openedAt;
+    }
+
+    static StreamLeases open(Connection connection, QueueLedger ledger, String consumer, boolean hasKeyRuns) {
+        StreamLeases leases = new StreamLeases(ledger.now());
+        ConsumeInit.Builder init = ConsumeInit.newBuilder()
+                .addTopics(Workload.TOPIC)
+                .setConsumerGroup(QueueWorkload.GROUP)
+                .setConsumerId(consumer)
+                .setAckMode(AckMode.QUEUE)
+                .setPrefetch(HELD_MAX)
+                .setKeyRuns(hasKeyRuns);
+        connection
+                .async()
+                .consume(leases)
+                .onNext(ConsumeRequest.newBuilder().setInit(init).build());
+        return leases;
+    }
+
+    @Override
+    public Leased take() {
+        List<Message> messages = new ArrayList<>();
+        for (var more = poll(leased, WAIT_MILLIS); more.isPresent(); more = poll(leased, 0)) {
+            messages.addAll(more.get());
+        }
+        return new Leased(messages, openedAt);
+    }
+
+    @Override
+    public List<SettleResult> settle(List<Settlement> settlements) {
+        call.onNext(ConsumeRequest.newBuilder()
+                .setSettle(Settlements.newBuilder().addAllSettlements(settlements))
+                .build());
+        return poll(settled, ANSWER_MILLIS_MAX).orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
+    }
+
+    private <T> Optional<List<T>> poll(BlockingQueue<List<T>> queue, int millis) {
+        try {
+            List<T> next = queue.poll(millis, TimeUnit.MILLISECONDS);
+            if (next != null && next.isEmpty()) {
+                throw end.asRuntimeException();
+            }
+            return Optional.ofNullable(next);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Status.CANCELLED.withCause(e).asRuntimeException();
+        }
+    }
+
+    @Override
+    public void leave() {
+        hasLeft = true;
+        call.onCompleted();
+    }
+
+    @Override
+    public void close() {
+        if (!hasLeft) {
+            call.cancel("the worker has crashed", null);
+        }
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<ConsumeRequest> stream) {
+        call = stream;
+    }
+
+    @Override
+    public void onNext(ConsumeResponse response) {
+        if (response.hasLeased()) {
+            leased.add(response.getLeased().getMessagesList());
+        } else if (response.hasSettled()) {
+            settled.add(response.getSettled().getResultsList());
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        end = Status.fromThrowable(failure);
+        onCompleted();
+    }
+
+    @Override
+    public void onCompleted() {
+        leased.add(List.of());
+        settled.add(List.of());
+    }
+}

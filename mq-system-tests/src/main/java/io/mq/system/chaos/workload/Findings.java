@@ -1,0 +1,76 @@
+package io.mq.system.chaos.workload;
+
+import java.io.PrintStream;
+
+/** Counts and prints the violations that the checks find. Thread-safe. */
+public final class Findings {
+
+    private static final int DETAILS_MAX = 20;
+
+    private final PrintStream details;
+
+    private long lost;
+    private long unchecked;
+    private long reordered;
+    private long divergent;
+    private long shown;
+
+    public Findings(PrintStream details) {
+        this.details = details;
+    }
+
+    /** Reports acknowledged messages or commits that are missing or damaged. */
+    public synchronized void lost(long count, String what) {
+        if (count > 0) {
+            lost += count;
+            show("LOST", what);
+        }
+    }
+
+    /** Reports messages that retention deleted before they could be checked. */
+    public synchronized void unchecked(long count, String what) {
+        if (count > 0) {
+            unchecked += count;
+            show("UNCHECKED", what);
+        }
+    }
+
+    /** Reports a message that is out of order, or duplicated although it was sent once. */
+    public synchronized void reordered(String what) {
+        reordered++;
+        show("REORDERED", what);
+    }
+
+    /** Reports batches that differ between replicas, or a replica that is incomplete. */
+    public synchronized void divergent(long count, String what) {
+        divergent += count;
+        show("DIVERGENT", what);
+    }
+
+    /** Prints a finding without counting it. */
+    public synchronized void show(String kind, String what) {
+        if (shown++ < DETAILS_MAX) {
+            details.println(kind + ": " + what);
+        }
+    }
+
+    public synchronized long lost() {
+        return lost;
+    }
+
+    public synchronized long uncheckedCount() {
+        return unchecked;
+    }
+
+    public synchronized long reorderedCount() {
+        return reordered;
+    }
+
+    public synchronized long divergentCount() {
+        return divergent;
+    }
+
+    public synchronized boolean isEmpty() {
+        return lost == 0 && reordered == 0 && divergent == 0;
+    }
+}

@@ -1,0 +1,36 @@
+package io.mq.system.chaos.workload;
+
+import java.util.concurrent.TimeUnit;
+
+/** Measures the longest gap between a producer's acknowledgements or a consumer's deliveries. Thread-safe. */
+public final class GapClock {
+
+    private long lastNanos = System.nanoTime();
+    private long longestNanos;
+    private long moves;
+
+    /**
+     * Begins a new measurement. The client's last acknowledgement or message still counts as the beginning of the first
+     * gap.
+     */
+    public synchronized void begin() {
+        longestNanos = 0;
+        moves = 0;
+    }
+
+    public synchronized void moved(long nowNanos) {
+        longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+        lastNanos = nowNanos;
+        moves++;
+    }
+
+    /** Returns the number of acknowledgements or deliveries since {@link #begin}. */
+    public synchronized long moves() {
+        return moves;
+    }
+
+    /** Returns the longest gap that has ended since {@link #begin}. */
+    public synchronized long longestMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(longestNanos);
+    }
+}

@@ -1,2 +1,0 @@
-/** Starts, secures, inspects and stops a server process. */
-package io.mq.system.process;

@@ -1,0 +1,211 @@
+package io.mq.testkit.cluster;
+
+import io.mq.testkit.process.AtExit;
+import io.mq.testkit.process.ClassArchive;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.ServerOptions;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of server processes on this machine. */
+public final class Cluster implements Closeable {
+
+    private static final long POLL_MILLIS = 200;
+
+    private final Network network;
+    private final List<Node> nodes = new ArrayList<>();
+    private final AtExit cleanup = AtExit.run("cluster-cleanup", this::close);
+
+    private Login login = Login.NONE;
+
+    /** Guarded by this, so that no node starts after another thread has closed the cluster. */
+    private boolean isClosed;
+
+    /** Optional features of a cluster. */
+    public enum Feature {
+        /** Each node's data is on a {@link SmallDisk}. */
+        DISKS,
+        /** Spends half a minute on a {@link ClassArchive}, which speeds up every later start. */
+        QUICK_STARTS,
+        /** All connections use TLS, and clients must authenticate. */
+        SECURITY
+    }
+
+    private Cluster(Network network) {
+        this.network = network;
+    }
+
+    /**
+     * Launches all nodes with empty data directories.
+     *
+     * @param options the common options; each node gets a subdirectory of their directory
+     * @param network is closed with the cluster
+     * @param count the number of nodes; 1 launches a single node without clustering
+     */
+    public static Cluster launch(ServerOptions options, Network network, int count, Set<Feature> features)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(network);
+        try {
+            ServerOptions common = features.contains(Feature.QUICK_STARTS) ? recorded(options) : options;
+            List<NodeAddress> addresses = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                addresses.add(NodeAddress.choose(i, network.host(i)));
+            }
+            String seeds = String.join(
+                    ",", addresses.stream().map(NodeAddress::cluster).toList());
+            for (int i = 0; i < count; i++) {
+                NodeAddress own = addresses.get(i);
+                ServerOptions ofNode = ofNode(common, options.directory(), network.commandPrefix(i), own, seeds, count);
+                Optional<SmallDisk> disk =
+                        features.contains(Feature.DISKS) ? Optional.of(disk(ofNode)) : Optional.empty();
+                cluster.nodes.add(new Node(i, own, ofNode, disk));
+            }
+            if (features.contains(Feature.SECURITY)) {
+                cluster.secure(options.directory().resolve("authority"));
+            }
+            for (Node node : cluster.nodes) {
+                cluster.start(node);
+            }
+            return cluster;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static SmallDisk disk(ServerOptions options) throws IOException {
+        Files.createDirectories(options.directory());
+        return SmallDisk.mount(options.directory().resolve("disk.image"), options.dataDirectory());
+    }
+
+    private static ServerOptions ofNode(
+            ServerOptions common, Path directory, List<String> launcher, NodeAddress own, String seeds, int count) {
+        List<String> arguments = new ArrayList<>(
+                List.of("--addr", own.grpc(), "--http-addr", own.http(), "--data-dir", "data", "--node-id", own.id()));
+        if (count > 1) {
+            arguments.addAll(List.of("--cluster-addr", own.cluster(), "--cluster-seeds", seeds));
+        }
+        return common.inDirectory(directory.resolve(own.id()))
+                .launchedBy(launcher)
+                .withArguments(arguments.toArray(String[]::new));
+    }
+
+    /** Records the class archive with a one-node cluster, which loads the classes that a larger one needs. */
+    private static ServerOptions recorded(ServerOptions options) throws IOException, InterruptedException {
+        String cluster = "127.0.0.1:" + Ports.freeInARow(2);
+        return ClassArchive.record(options.inDirectory(options.directory().resolve("classes"))
+                .withArguments(
+                        "--addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--http-addr",
+                        "127.0.0.1:" + Ports.free(),
+                        "--data-dir",
+                        "data",
+                        "--cluster-addr",
+                        cluster,
+                        "--cluster-seeds",
+                        cluster));
+    }
+
+    /** Secures all nodes. The first creates the CAs in {@code authority}, and the others use them. */
+    private void secure(Path authority) throws IOException {
+        for (Node node : nodes) {
+            Login made = node.secure(node.number() == 0 ? "--new-authority" : "--authority", authority);
+            login = node.number() == 0 ? made : login;
+        }
+        nodes.forEach(node -> node.useLogin(login));
+    }
+
+    /** Returns the login that clients use for any node. */
+    public Login login() {
+        return login;
+    }
+
+    public List<Node> nodes() {
+        return nodes;
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    /** Launches a stopped node without waiting until it is ready. */
+    public synchronized void start(Node node) throws IOException {
+        if (isClosed) {
+            throw new IOException("the cluster is closed, " + node.id() + " cannot be started");
+        }
+        node.launch();
+    }
+
+    /** Returns the leader of the first shard, according to the nodes' logs. */
+    public Optional<Node> leader() {
+        return find(RolesInLogs.leader(nodes.stream().map(Node::log)));
+    }
+
+    /** Returns the cluster coordinator, according to the nodes' logs. */
+    public Optional<Node> coordinator() {
+        return find(RolesInLogs.coordinator(nodes.stream().map(Node::log)));
+    }
+
+    private Optional<Node> find(Optional<String> id) {
+        return id.flatMap(wanted ->
+                nodes.stream().filter(node -> node.id().equals(wanted)).findFirst());
+    }
+
+    /** Waits until every node passes its readiness check. */
+    public void awaitReady(Duration limit) throws StuckException, InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        while (!areAllReady()) {
+            if (!nodes.stream().allMatch(Node::isAlive)) {
+                throw stuck("a node exited unexpectedly");
+            } else if (System.nanoTime() > end) {
+                throw stuck("not all nodes are ready after " + limit);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private boolean areAllReady() throws InterruptedException {
+        for (Node node : nodes) {
+            if (!node.isReady()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns an exception with the given problem and the state of each node. */
+    public StuckException stuck(String what) throws InterruptedException {
+        StringBuilder text = new StringBuilder(what).append('\n');
+        for (Node node : nodes) {
+            text.append(node.describe());
+        }
+        return new StuckException(text.toString());
+    }
+
+    /** Returns the largest resident set size of any node, in MiB. */
+    public long residentMegabytesMax() {
+        return nodes.stream().mapToLong(Node::residentMegabytes).max().orElse(0);
+    }
+
+    /** Kills the nodes and removes the network. Idempotent and thread-safe. */
+    @Override
+    public synchronized void close() {
+        if (!isClosed) {
+            isClosed = true;
+            nodes.forEach(Node::kill);
+            nodes.forEach(Node::unmount);
+            network.close();
+            cleanup.close();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.mq.testkit.cluster;
+
+import io.mq.testkit.process.AtExit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs each node in its own network namespace. A bridge connects the nodes and the clients. Requires Linux, root and
+ * {@code ip}. All namespace and bridge names include this process's id.
+ *
+ * <p>Packets are dropped by sending them to an unused MAC address. The loss is silent, as with a cut cable, whereas a
+ * rejecting route would notify the sender at once.
+ */
+public final class NamespaceNetwork implements Network {
+
+    private static final String UNUSED_MAC = "02:00:00:00:00:01";
+    private static final int BRIDGE_HOST = 254;
+
+    /** The subnet's second and third octets are derived from the process id, so that parallel runs do not collide. */
+    private static final int SECOND_NUMBER_FROM = 64;
+
+    /** The rate is below a loaded leader's traffic, so the queue is full most of the time. */
+    private static final String SLOW = "tbf rate 4mbit burst 32kb latency 400ms";
+
+    private final long pid = ProcessHandle.current().pid();
+    private final String subnet = "10.%d.%d".formatted(SECOND_NUMBER_FROM + pid / 256 % 64, pid % 256);
+    private final String bridge = "mqb" + pid;
+    private final int nodes;
+    private final AtExit cleanup = AtExit.run("network-cleanup", this::remove);
+
+    /** The commands that undo the injected faults, oldest first. */
+    private final List<String> undo = new ArrayList<>();
+
+    private boolean canSlow;
+
+    private NamespaceNetwork(int nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Returns whether this process may create network namespaces. */
+    public static boolean isPossible() {
+        String trial = "mq-trial-" + ProcessHandle.current().pid();
+        return Programs.tryRun("ip netns add " + trial) && Programs.tryRun("ip netns del " + trial);
+    }
+
+    /**
+     * Creates the bridge and the namespaces.
+     *
+     * @throws IOException if a step fails; the earlier steps are then undone
+     */
+    public static NamespaceNetwork open(int nodes) throws IOException {
+        NamespaceNetwork network = new NamespaceNetwork(nodes);
+        try {
+            network.create();
+        } catch (IOException e) {
+            network.close();
+            throw e;
+        }
+        return network;
+    }
+
+    private void create() throws IOException {
+        Programs.run("ip link add %s type bridge".formatted(bridge));
+        Programs.run("ip addr add %s.%d/24 dev %s".formatted(subnet, BRIDGE_HOST, bridge));
+        Programs.run("ip link set %s up".formatted(bridge));
+        for (int node = 0; node < nodes; node++) {
+            String namespace = namespace(node);
+            Programs.run("ip netns add " + namespace);
+            Programs.run("ip link add %s type veth peer name eth0 netns %s".formatted(veth(node), namespace));
+            Programs.run("ip link set %s master %s up".formatted(veth(node), bridge));
+            Programs.run("ip -n %s addr add %s/24 dev eth0".formatted(namespace, host(node)));
+            Programs.run("ip -n %s link set lo up".formatted(namespace));
+            Programs.run("ip -n %s link set eth0 up".formatted(namespace));
+        }
+        canSlow = Programs.tryRun("tc -n %s qdisc add dev eth0 root %s".formatted(namespace(0), SLOW))
+                && Programs.tryRun("tc -n %s qdisc del dev eth0 root".formatted(namespace(0)));
+    }
+
+    private String namespace(int node) {
+        return "mq-%d-n%d".formatted(pid, node + 1);
+    }
+
+    /** Returns the name of the bridge's end of a node's veth pair. */
+    private String veth(int node) {
+        return "mqv%dn%d".formatted(pid, node + 1);
+    }
+
+    @Override
+    public String host(int node) {
+        return "%s.%d".formatted(subnet, node + 1);
+    }
+
+    @Override
+    public List<String> commandPrefix(int node) {
+        return List.of("ip", "netns", "exec", namespace(node));
+    }
+
+    @Override
+    public boolean canCut() {
+        return true;
+    }
+
+    @Override
+    public boolean canSlow() {
+        return canSlow;
+    }
+
+    @Override
+    public void drop(int from, int to) throws IOException {
+        String neighbour = "ip -n %s neigh %%s %s dev eth0".formatted(namespace(from), host(to));
+        undo.add(neighbour.formatted("del"));
+        Programs.run(neighbour.formatted("replace") + " lladdr " + UNUSED_MAC + " nud permanent");
+    }
+
+    @Override
+    public void isolate(int node) throws IOException {
+        undo.add("ip link set %s master %s".formatted(veth(node), bridge));
+        Programs.run("ip link set %s nomaster".formatted(veth(node)));
+    }
+
+    @Override
+    public void slow(int node) throws IOException {
+        undo.add("tc -n %s qdisc del dev eth0 root".formatted(namespace(node)));
+        Programs.run("tc -n %s qdisc add dev eth0 root %s".formatted(namespace(node), SLOW));
+    }
+
+    @Override
+    public void repair() throws IOException {
+        while (!undo.isEmpty()) {
+            Programs.run(undo.remove(undo.size() - 1));
+        }
+    }
+
+    @Override
+    public void close() {
+        remove();
+        cleanup.close();
+    }
+
+    /** Removes the namespaces and the bridge, if they exist. */
+    private void remove() {
+        for (int node = 0; node < nodes; node++) {
+            Programs.tryRun("ip link del " + veth(node));
+            Programs.tryRun("ip netns del " + namespace(node));
+        }
+        Programs.tryRun("ip link del " + bridge);
+    }
+}

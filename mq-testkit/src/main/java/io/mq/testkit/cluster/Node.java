@@ -1,0 +1,236 @@
+package io.mq.testkit.cluster;
+
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One server of a cluster, which keeps its addresses across restarts. Not thread-safe. */
+public final class Node {
+
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    private static final int LAST_LINES = 25;
+
+    private final int number;
+    private final NodeAddress address;
+    private ServerOptions options;
+
+    /** The node's own file system; empty if it uses the machine's. */
+    private final Optional<SmallDisk> disk;
+
+    /** The directory of the CAs that sign the node's certificates; empty if the node is not secured. */
+    private Optional<Path> authority = Optional.empty();
+
+    private Login login = Login.NONE;
+    private HttpClient http = login.http();
+
+    /** Null before the first launch. */
+    private ServerProcess server;
+
+    Node(int number, NodeAddress address, ServerOptions options, Optional<SmallDisk> disk) {
+        this.number = number;
+        this.address = address;
+        this.options = options;
+        this.disk = disk;
+    }
+
+    /** Returns the node's zero-based number, as used by {@link Network}. */
+    public int number() {
+        return number;
+    }
+
+    public String id() {
+        return address.id();
+    }
+
+    /** Returns the gRPC address as {@code host:port}. */
+    public String grpcAddress() {
+        return address.grpc();
+    }
+
+    public String httpUrl() {
+        return (authority.isPresent() ? "https://" : "http://") + address.http();
+    }
+
+    /** Returns the id of the most recently launched process. */
+    public long pid() {
+        return server.pid();
+    }
+
+    public Path dataDirectory() {
+        return options.dataDirectory();
+    }
+
+    /**
+     * Enables TLS and authentication from the next start.
+     *
+     * @param option the {@code mq secure} option that takes the CA directory
+     * @return the administrator's login, if an administrator was created
+     */
+    Login secure(String option, Path directory) throws IOException {
+        authority = Optional.of(directory);
+        return SecuredDirectory.secure(
+                options, option, directory.toString(), "--host", address.grpc().replaceFirst(":\\d+$", ""));
+    }
+
+    /** Sets the login for readiness checks. */
+    void useLogin(Login administrator) {
+        login = administrator;
+        http = login.http();
+    }
+
+    /** Sets the server jar for later starts. */
+    public void runJar(Path jar) {
+        options = options.withJar(jar);
+    }
+
+    void launch() throws IOException {
+        server = ServerProcess.launch(options);
+    }
+
+    /** Sends SIGKILL and waits for the process to exit. */
+    public void kill() {
+        if (server != null) {
+            server.kill();
+        }
+    }
+
+    public void pause() throws IOException {
+        server.pause();
+    }
+
+    public void resume() throws IOException {
+        server.resume();
+    }
+
+    /**
+     * Sends SIGTERM and waits for the process to exit.
+     *
+     * @return the exit status
+     * @throws StuckException if the process does not exit in time
+     */
+    public int stop(Duration timeout) throws StuckException, InterruptedException {
+        server.terminate();
+        Optional<Integer> status = server.awaitExit(timeout);
+        if (status.isEmpty()) {
+            throw new StuckException("%s did not stop within %s; its last log lines are:%n%s"
+                    .formatted(id(), timeout, lastLines()));
+        }
+        return status.get();
+    }
+
+    /** Deletes all data of a stopped node. A secured node gets new certificates, as it would from an operator. */
+    public void loseData() throws IOException {
+        List<Path> deepestFirst;
+        try (Stream<Path> paths = Files.walk(dataDirectory())) {
+            deepestFirst = paths.sorted(Comparator.reverseOrder()).toList();
+        }
+        for (Path path : deepestFirst) {
+            if (!path.equals(dataDirectory())) {
+                Files.delete(path);
+            }
+        }
+        if (authority.isPresent()) {
+            secure("--authority", authority.get());
+        }
+    }
+
+    /**
+     * Returns the node's own file system.
+     *
+     * @throws IllegalStateException if it has none
+     */
+    public SmallDisk disk() {
+        return disk.orElseThrow(() -> new IllegalStateException(id() + " has no separate file system"));
+    }
+
+    /** Unmounts the node's file system, if any. The node must be stopped. */
+    void unmount() {
+        disk.ifPresent(mounted -> {
+            try {
+                mounted.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    public boolean isAlive() {
+        return server != null && server.isAlive();
+    }
+
+    /** Finds an out-of-memory error in the latest process's crash report or in the node's log. */
+    public Optional<String> findOutOfMemory() {
+        return server == null ? Optional.empty() : server.findOutOfMemory();
+    }
+
+    /** Returns whether the node passes its readiness check. */
+    boolean isReady() throws InterruptedException {
+        try {
+            return askReadiness().statusCode() == 200;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private HttpResponse<String> askReadiness() throws IOException, InterruptedException {
+        HttpRequest request = login.request(URI.create(httpUrl() + "/health/ready"))
+                .timeout(ANSWER_TIMEOUT)
+                .build();
+        return http.send(request, BodyHandlers.ofString());
+    }
+
+    /** Returns a diagnostic text with the node's health, the path of a thread dump, and the last log lines. */
+    String describe() throws InterruptedException {
+        String health;
+        try {
+            HttpResponse<String> answer = askReadiness();
+            health = answer.statusCode() + " " + answer.body();
+        } catch (IOException e) {
+            health = "no response: " + e;
+        }
+        return "--- %s, process %s, /health/ready: %s%n%s%n%s%n"
+                .formatted(id(), isAlive() ? "is running" : "has exited", health, dumpThreads(), lastLines());
+    }
+
+    /** Writes a thread dump, and returns a message with its path. */
+    public String dumpThreads() {
+        if (!isAlive()) {
+            return "";
+        }
+        try {
+            return "thread dump: " + server.dumpThreads();
+        } catch (IOException e) {
+            return "the thread dump failed: " + e;
+        }
+    }
+
+    private String lastLines() {
+        List<String> lines = log().lines().toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
+    }
+
+    /** Returns the node's standard error output, including that of earlier processes. */
+    public String log() {
+        return server == null ? "" : server.errors();
+    }
+
+    /** Returns the resident set size in MiB. */
+    long residentMegabytes() {
+        return isAlive() ? server.residentMegabytes() : 0;
+    }
+}

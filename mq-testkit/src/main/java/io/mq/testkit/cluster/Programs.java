@@ -1,0 +1,38 @@
+package io.mq.testkit.cluster;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Runs short-lived system commands. */
+final class Programs {
+
+    private Programs() {}
+
+    /**
+     * Runs a command and waits for it to exit.
+     *
+     * @param line the program and its arguments, separated by spaces
+     * @throws IOException if the program is missing or fails; the message includes its output
+     */
+    static void run(String line) throws IOException {
+        Process process = new ProcessBuilder(List.of(line.split(" ")))
+                .redirectErrorStream(true)
+                .start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int status = process.onExit().join().exitValue();
+        if (status != 0) {
+            throw new IOException("'%s' exited with status %d: %s".formatted(line, status, printed.strip()));
+        }
+    }
+
+    /** Runs a command, and returns whether it succeeded. */
+    static boolean tryRun(String line) {
+        try {
+            run(line);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.mq.testkit.cluster;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A separate file system for a node's data, which can be filled without affecting the machine. Requires Linux, root,
+ * {@code mkfs.ext4}, {@code mount} and loop devices.
+ */
+public final class SmallDisk implements Closeable {
+
+    /** The size of the sparse image, which is far more than a node stores in a long run. */
+    private static final long BYTES = 6L << 30;
+
+    /** The smallest allocation that is tried when the disk is filled. */
+    private static final long SMALLEST_PIECE_BYTES = 4096;
+
+    private final Path image;
+    private final Path at;
+
+    private SmallDisk(Path image, Path at) {
+        this.image = image;
+        this.at = at;
+    }
+
+    /** Returns whether this process can create, mount and fill such a file system. */
+    public static boolean isPossible() {
+        try {
+            Path trial = Files.createTempDirectory("mq-disk");
+            try (SmallDisk disk = mount(trial.resolve("image"), trial.resolve("disk"))) {
+                disk.fill();
+                return true;
+            } finally {
+                Files.deleteIfExists(trial.resolve("image"));
+                Files.deleteIfExists(trial.resolve("disk"));
+                Files.deleteIfExists(trial);
+            }
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Creates an image and mounts it at an empty directory, which is created if necessary. */
+    static SmallDisk mount(Path image, Path at) throws IOException {
+        Files.createDirectories(at);
+        Programs.run("truncate -s %d %s".formatted(BYTES, image));
+        Programs.run("mkfs.ext4 -q -m 0 %s".formatted(image));
+        Programs.run("mount -o loop %s %s".formatted(image, at));
+        Files.deleteIfExists(at.resolve("lost+found"));
+        return new SmallDisk(image, at);
+    }
+
+    /** Allocates all free space to a filler file. */
+    public void fill() throws IOException {
+        Path filler = at.resolve("filler");
+        long piece = at.toFile().getUsableSpace();
+        long filled = 0;
+        while (piece >= SMALLEST_PIECE_BYTES) {
+            if (Programs.tryRun("fallocate -o %d -l %d %s".formatted(filled, piece, filler))) {
+                filled += piece;
+                piece = at.toFile().getUsableSpace();
+            } else {
+                piece /= 2;
+            }
+        }
+    }
+
+    /** Fills the disk until about {@code freeBytes} remain. {@link #removeFiller()} undoes this. */
+    public synchronized void fillUpTo(long freeBytes) throws IOException {
+        Path filler = at.resolve("filler");
+        long filled = Files.exists(filler) ? Files.size(filler) : 0;
+        long missing = at.toFile().getUsableSpace() - freeBytes;
+        if (missing > 0) {
+            Programs.run("fallocate -o %d -l %d %s".formatted(filled, missing, filler));
+        }
+    }
+
+    public void removeFiller() throws IOException {
+        Files.deleteIfExists(at.resolve("filler"));
+    }
+
+    /** Unmounts the file system. Nothing may use it any more. */
+    @Override
+    public void close() throws IOException {
+        Programs.run("umount -l " + at);
+        Files.delete(image);
+    }
+}

@@ -1,0 +1,28 @@
+package io.mq.testkit.process;
+
+/** A shutdown hook that runs when the JVM exits, including on Ctrl-C, unless it is closed first. */
+public final class AtExit implements AutoCloseable {
+
+    private final Thread hook;
+
+    private AtExit(Thread hook) {
+        this.hook = hook;
+    }
+
+    /** Registers a task. It may run while other threads still use the resources that it cleans up. */
+    public static AtExit run(String name, Runnable what) {
+        Thread hook = new Thread(what, name);
+        Runtime.getRuntime().addShutdownHook(hook);
+        return new AtExit(hook);
+    }
+
+    /** Removes the hook. */
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down, so the hook runs.
+        }
+    }
+}

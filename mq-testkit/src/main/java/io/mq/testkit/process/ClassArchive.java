@@ -1,0 +1,38 @@
+package io.mq.testkit.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Records a class data sharing (CDS) archive for runs that start a server many times. Startup takes a quarter less
+ * time, because classes are not parsed and verified again.
+ */
+public final class ClassArchive {
+
+    /** The JVM writes the archive while it exits. */
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
+
+    /** From this many starts on, the archive saves more time than it takes to record. */
+    private static final int STARTS_MIN = 10;
+
+    private ClassArchive() {}
+
+    /** Returns whether an archive shortens a run with this number of starts. */
+    public static boolean isWorthIt(int starts) {
+        return starts > STARTS_MIN;
+    }
+
+    /** Starts and stops a server to record the archive, and returns options that use it. */
+    public static ServerOptions record(ServerOptions options) throws IOException, InterruptedException {
+        Path archive = options.directory().resolve("classes.jsa");
+        try (ServerProcess server = ServerProcess.start(
+                options.withJvm("-XX:ArchiveClassesAtExit=" + archive).withJvm("-Xlog:cds=error"))) {
+            server.terminate();
+            if (server.awaitExit(EXIT_TIMEOUT).isEmpty()) {
+                throw new IOException("the server did not exit within " + EXIT_TIMEOUT);
+            }
+        }
+        return options.withJvm("-XX:SharedArchiveFile=" + archive);
+    }
+}

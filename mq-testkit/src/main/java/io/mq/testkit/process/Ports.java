@@ -1,0 +1,63 @@
+package io.mq.testkit.process;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses TCP ports for servers that start later. A server does not hold its port during startup or while it is down,
+ * so the port is reserved by binding the UDP port with the same number. This also works across processes that use this
+ * class.
+ */
+public final class Ports {
+
+    /** Above the ports of the unit tests. */
+    private static final int FIRST = 30_001;
+
+    /** Below the system's ephemeral ports. */
+    private static final int LAST = 32_760;
+
+    /** Enough for all servers of a run, while leaving ports for other processes. Beyond it, the oldest is released. */
+    private static final int RESERVATIONS_MAX = 256;
+
+    private static final int ATTEMPTS_MAX = 10_000;
+
+    /** Guarded by the class. */
+    private static final Deque<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
+
+    private Ports() {}
+
+    /** Reserves a port that nobody listens on. */
+    public static int free() {
+        return freeInARow(1);
+    }
+
+    /** Reserves consecutive ports that nobody listens on, and returns the first. */
+    public static synchronized int freeInARow(int count) {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST - count);
+            if (IntStream.range(first, first + count).allMatch(Ports::tryReserve)) {
+                return first;
+            }
+        }
+        throw new IllegalStateException("no %d consecutive free ports from %d to %d".formatted(count, FIRST, LAST));
+    }
+
+    private static boolean tryReserve(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException e) {
+            return false;
+        }
+        if (RESERVATIONS.size() > RESERVATIONS_MAX) {
+            RESERVATIONS.remove().close();
+        }
+        return true;
+    }
+}

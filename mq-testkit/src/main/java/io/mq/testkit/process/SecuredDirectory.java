@@ -1,0 +1,55 @@
+package io.mq.testkit.process;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Secures a server's data directory with {@code mq secure}, as a user would. */
+public final class SecuredDirectory {
+
+    private SecuredDirectory() {}
+
+    /**
+     * Runs {@code mq secure}.
+     *
+     * @param more additional options for the command
+     * @return the administrator's login, or an anonymous login if no administrator was created
+     */
+    public static Login secure(ServerOptions server, String... more) throws IOException {
+        Files.createDirectories(server.directory());
+        List<String> command = new ArrayList<>(List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-jar",
+                server.jar().toString(),
+                "secure",
+                "--data-dir",
+                server.dataDirectory().toString(),
+                "--json"));
+        command.addAll(List.of(more));
+        Path errors = server.directory().resolve("secure.err");
+        Process process =
+                new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException("`mq secure` failed:%n%s".formatted(Files.readString(errors)));
+        }
+        JsonObject made = JsonParser.parseString(printed).getAsJsonObject();
+        // The copy is outside the data directory, which a fault may delete.
+        Path ca = server.directory().resolve("ca.pem");
+        Files.copy(Path.of(made.get("ca").getAsString()), ca, StandardCopyOption.REPLACE_EXISTING);
+        Optional<Path> authorities = Optional.of(ca);
+        if (made.get("user").isJsonNull()) {
+            return new Login(authorities, Optional.empty(), Optional.empty());
+        }
+        Path password = server.directory().resolve("password");
+        Files.writeString(password, made.get("password").getAsString());
+        return new Login(authorities, Optional.of(made.get("user").getAsString()), Optional.of(password));
+    }
+}

@@ -1,0 +1,148 @@
+package io.mq.testkit.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The options for starting a server process.
+ *
+ * @param jar the runnable jar
+ * @param directory the working directory, which contains the data directory
+ * @param settings configuration keys and their values
+ * @param arguments command line options
+ * @param jvm JVM options
+ * @param launcher a command prefix, for example to enter a network namespace; empty to start the JVM directly
+ */
+public record ServerOptions(
+        Path jar,
+        Path directory,
+        Map<String, String> settings,
+        List<String> arguments,
+        List<String> jvm,
+        List<String> launcher) {
+
+    private static final String JAR_PROPERTY = "mq.system.server-jar";
+
+    /** The system property with the JVM options of {@code ./mq server}. Its value may end with an {@code @file}. */
+    private static final String SHIPPED_PROPERTY = "mq.system.server-jvm";
+
+    /** Tests must pass on the smallest heap that mq supports, regardless of the machine's memory. */
+    private static final List<String> SMALL_HEAP =
+            List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
+
+    /** These options cut the CPU time of startup to a third. Most tests do not depend on throughput or memory use. */
+    private static final List<String> QUICK_START = List.of(
+            "-XX:TieredStopAtLevel=1",
+            // Most methods of a boot run too few times to repay their compilation.
+            "-XX:Tier3InvocationThreshold=800",
+            "-XX:Tier3MinInvocationThreshold=400",
+            "-XX:Tier3CompileThreshold=4000",
+            "-XX:Tier3BackEdgeThreshold=10000",
+            // A boot defines far more symbols than the default table is made for.
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:SymbolTableSize=1048576",
+            "-XX:InitialHeapSize=192m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
+    /** Returns the options for a server on free ports, with its data in {@code directory}. */
+    public static ServerOptions in(Path directory) {
+        String jar = System.getProperty(JAR_PROPERTY);
+        if (jar == null) {
+            throw new IllegalStateException("-D%s=FILE must name the server's jar".formatted(JAR_PROPERTY));
+        }
+        return new ServerOptions(
+                Path.of(jar).toAbsolutePath(),
+                directory.toAbsolutePath(),
+                Map.of(),
+                List.of("--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0", "--data-dir", "data"),
+                Stream.concat(onSmallHeap(shipped()), QUICK_START.stream()).toList(),
+                List.of());
+    }
+
+    /** Uses the production JVM options, for measurements. */
+    public ServerOptions asShipped() {
+        return new ServerOptions(jar, directory, settings, arguments, shipped(), launcher);
+    }
+
+    /** Adds the small heap, unless custom options such as MQ_JAVA_OPTS have replaced the options file. */
+    private static Stream<String> onSmallHeap(List<String> options) {
+        boolean hasFile = options.get(options.size() - 1).startsWith("@");
+        return Stream.concat(options.stream(), hasFile ? SMALL_HEAP.stream() : Stream.empty());
+    }
+
+    private static List<String> shipped() {
+        String options = System.getProperty(SHIPPED_PROPERTY, "-Xmx256m -XX:+UseSerialGC")
+                .trim();
+        // An @file comes last, and is the only option that may contain spaces.
+        int at = options.indexOf('@');
+        boolean isFile = at >= 0 && Files.exists(Path.of(options.substring(at + 1)));
+        Stream<String> words =
+                Stream.of(options.substring(0, isFile ? at : options.length()).split("\\s+"));
+        return Stream.concat(words, Stream.of(isFile ? options.substring(at) : ""))
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    /** Uses another server jar, such as that of a released version. */
+    public ServerOptions withJar(Path other) {
+        return new ServerOptions(other.toAbsolutePath(), directory, settings, arguments, jvm, launcher);
+    }
+
+    public ServerOptions with(String key, String value) {
+        return with(Map.of(key, value));
+    }
+
+    public ServerOptions with(Map<String, String> added) {
+        Map<String, String> more = new LinkedHashMap<>(settings);
+        more.putAll(added);
+        return new ServerOptions(jar, directory, more, arguments, jvm, launcher);
+    }
+
+    /** Adds a JVM option. */
+    public ServerOptions withJvm(String option) {
+        List<String> more = new ArrayList<>(jvm);
+        more.add(option);
+        return new ServerOptions(jar, directory, settings, arguments, more, launcher);
+    }
+
+    public ServerOptions withArguments(String... replacing) {
+        return new ServerOptions(jar, directory, settings, List.of(replacing), jvm, launcher);
+    }
+
+    /** Uses another working directory. */
+    public ServerOptions inDirectory(Path other) {
+        return new ServerOptions(jar, other.toAbsolutePath(), settings, arguments, jvm, launcher);
+    }
+
+    /** Starts the server through a launcher, which must exec the JVM so that signals reach the server. */
+    public ServerOptions launchedBy(List<String> words) {
+        return new ServerOptions(jar, directory, settings, arguments, jvm, List.copyOf(words));
+    }
+
+    /** Keeps the gRPC port across restarts, so that clients can reconnect. */
+    public ServerOptions withFixedGrpcPort() throws IOException {
+        return withArguments("--addr", "127.0.0.1:" + Ports.free(), "--http-addr", "127.0.0.1:0", "--data-dir", "data");
+    }
+
+    public Path dataDirectory() {
+        return directory.resolve("data");
+    }
+
+    public List<String> command() {
+        List<String> command = new ArrayList<>(launcher);
+        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.addAll(jvm);
+        settings.forEach((key, value) -> command.add("-D%s=%s".formatted(key, value)));
+        command.add("-jar");
+        command.add(jar.toString());
+        command.addAll(arguments);
+        return command;
+    }
+}

@@ -1,0 +1,160 @@
+package io.mq.web.filter;
+
+import io.mq.web.problem.Problem;
+import io.mq.web.problem.ProblemMappers;
+import io.mq.web.resource.Responder;
+
+import io.mq.core.error.BrokerException;
+import io.mq.web.console.SecurityHeaders;
+import io.mq.web.request.BasePaths;
+import io.mq.web.request.Field;
+import io.mq.web.request.Target;
+import io.mq.web.transport.Exchange;
+import jakarta.inject.Inject;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.annotation.WebFilter;
+import jakarta.servlet.http.HttpFilter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.MappingMatch;
+import jakarta.ws.rs.core.MediaType;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Runs before all resources and pages. Authenticates the caller, and rejects requests that the container would
+ * mishandle, by returning 200 without doing anything or by decoding the wrong characters.
+ */
+@WebFilter(urlPatterns = "/*", asyncSupported = true)
+public class FrontFilter extends HttpFilter {
+
+    /** The methods that pages support. */
+    private static final List<String> READING = List.of("GET", "HEAD");
+
+    @Inject
+    private HttpAuthenticator authenticator;
+
+    /** The servlet paths under which JAX-RS checks the method itself. */
+    private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
+
+    /** Used by the container, which injects the fields. */
+    public FrontFilter() {}
+
+    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
+    public FrontFilter(HttpAuthenticator authenticator) {
+        this.authenticator = authenticator;
+    }
+
+    @Override
+    protected void doFilter(HttpServletRequest request, HttpServletResponse bare, FilterChain chain)
+            throws IOException, ServletException {
+        HttpServletResponse response = SecurityHeaders.applyTo(request, bare);
+        HttpServletRequest readable;
+        try {
+            readable = new ValidatedRequest(request);
+            Exchange exchange = exchangeOf(request);
+            authenticator.admit(request);
+            request.setAttribute(
+                    HttpAuthenticator.RESPONDER,
+                    new Responder(exchange, response, request.getMethod().equals("HEAD")));
+        } catch (BrokerException e) {
+            e.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", ProblemMappers.seconds(delay)));
+            Problem.of(e).write(response);
+            return;
+        }
+        String method = request.getMethod();
+        if (method.equals("CONNECT")) {
+            // Reading the body of a CONNECT request would block forever.
+            answer(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
+        } else if (READING.contains(method) || RESOURCES.contains(request.getServletPath())) {
+            pass(readable, response, chain);
+        } else if (!isPage(request)) {
+            answer(HttpServletResponse.SC_NOT_FOUND, request, response);
+        } else {
+            response.setHeader("Allow", String.join(", ", READING) + ", OPTIONS");
+            if (!method.equals("OPTIONS")) {
+                answer(HttpServletResponse.SC_METHOD_NOT_ALLOWED, request, response);
+            }
+        }
+    }
+
+    /** @throws BrokerException if the request was rejected while it was being received */
+    private static Exchange exchangeOf(HttpServletRequest request) {
+        Exchange exchange = Exchange.of(request);
+        exchange.refusal().ifPresent(refusal -> {
+            throw refusal;
+        });
+        return exchange;
+    }
+
+    private static void pass(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        if (HttpAuthenticator.seesOnlyStatus(request)) {
+            StatusOnlyResponse status = new StatusOnlyResponse(response);
+            chain.doFilter(request, status);
+            status.send();
+        } else {
+            chain.doFilter(request, response);
+        }
+    }
+
+    private static void answer(int status, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        Problem.ofHttp(status, request.getMethod(), request.getRequestURI()).write(response);
+    }
+
+    /** Returns whether the path maps to a servlet or to an existing static file. */
+    private static boolean isPage(HttpServletRequest request) throws IOException {
+        return request.getHttpServletMapping().getMappingMatch() != MappingMatch.DEFAULT
+                || (request.getServletPath().startsWith("/")
+                        && request.getServletContext().getResource(request.getServletPath()) != null);
+    }
+
+    private static final class ValidatedRequest extends HttpServletRequestWrapper {
+
+        private final String path;
+        private final String query;
+
+        /** @throws BrokerException if the path, query or Content-Type is malformed or ambiguous */
+        ValidatedRequest(HttpServletRequest request) {
+            super(request);
+            path = Target.encoded("path", request.getRequestURI());
+            query = request.getQueryString() == null ? null : Target.encoded("query", request.getQueryString());
+            if (path.contains(";")) {
+                throw Field.invalid(
+                        "path", "has a ';', but matrix parameters are not supported; write %3B for a literal semicolon");
+            }
+            List<String> contentTypes = Collections.list(request.getHeaders("Content-Type"));
+            contentTypes.forEach(ValidatedRequest::requireMediaType);
+            if (contentTypes.size() > 1) {
+                throw Field.invalid("Content-Type", "is specified more than once");
+            }
+        }
+
+        private static void requireMediaType(String contentType) {
+            try {
+                if (!MediaType.valueOf(contentType).isWildcardSubtype()) {
+                    return;
+                }
+            } catch (IllegalArgumentException e) {
+                // A malformed type is rejected below, like a wildcard.
+            }
+            throw Field.invalid(
+                    "Content-Type", "must be a media type such as application/json, found " + Field.shown(contentType));
+        }
+
+        @Override
+        public String getRequestURI() {
+            return path;
+        }
+
+        @Override
+        public String getQueryString() {
+            return query;
+        }
+    }
+}

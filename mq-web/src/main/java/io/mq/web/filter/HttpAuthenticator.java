@@ -1,0 +1,226 @@
+package io.mq.web.filter;
+
+import io.mq.web.forward.HttpForwarder;
+import io.mq.web.grizzly.TlsFilter;
+import io.mq.web.resource.Responder;
+
+import io.mq.core.config.RequestOrigin;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.session.Credentials;
+import io.mq.core.session.ForwardedCaller;
+import io.mq.core.session.Session;
+import io.mq.core.session.Sessions;
+import io.mq.web.console.ConsolePage;
+import io.mq.web.request.BasePaths;
+import io.mq.web.request.OriginAttribute;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+
+/** Authenticates all requests except those for the console's files, and rejects cross-site requests. */
+@ApplicationScoped
+public class HttpAuthenticator {
+
+    /** The name of the request attribute that holds the {@link Responder}. */
+    static final String RESPONDER = Responder.class.getName();
+
+    private static final String SESSION = Session.class.getName();
+
+    private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
+
+    /** The number of requests that may block on a password check. It must be below the number of worker threads. */
+    private static final int WAITING_MAX = 8;
+
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    private final Semaphore permits = new Semaphore(WAITING_MAX);
+
+    @Inject
+    private Sessions sessions;
+
+    /** Used by the container, which injects the fields. */
+    public HttpAuthenticator() {}
+
+    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
+    public HttpAuthenticator(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /** @throws BrokerException if the request is rejected */
+    void admit(HttpServletRequest request) {
+        request.setAttribute(
+                OriginAttribute.NAME,
+                RequestOrigin.of(
+                        sessions.proxies(),
+                        request.getRemoteAddr(),
+                        name -> Collections.list(request.getHeaders(name))));
+        requireSameOrigin(request);
+        if (ConsolePage.serves(request) || of(request) != null) {
+            return;
+        }
+        Session session;
+        if (isProbe(request) && request.getHeader("Authorization") == null) {
+            session = sessions.ofProbe();
+        } else {
+            session = signIn(request);
+            session.requireUser();
+        }
+        request.setAttribute(SESSION, session);
+    }
+
+    /** Produces the session of the current request. */
+    @Produces
+    public Session session(HttpServletRequest request) {
+        return of(request);
+    }
+
+    @Produces
+    public Responder responder(HttpServletRequest request) {
+        return (Responder) request.getAttribute(RESPONDER);
+    }
+
+    /** Authenticates the caller without blocking a thread, before the request reaches the container. */
+    public CompletableFuture<Void> authenticateEarly(HttpRequestPacket request, Executor executor) {
+        if (request.getAttribute(SESSION) != null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RequestOrigin origin = RequestOrigin.of(
+                sessions.proxies(),
+                request.getRemoteAddress(),
+                name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
+                        .toList());
+        CompletableFuture<Session> signedIn = sessions.signIn(
+                credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin));
+        return (signedIn.isDone() ? signedIn : signedIn.whenCompleteAsync((session, failure) -> {}, executor))
+                .thenAccept(session -> {
+                    session.requireUser();
+                    request.setAttribute(SESSION, session);
+                });
+    }
+
+    public static Session of(HttpServletRequest request) {
+        return (Session) request.getAttribute(SESSION);
+    }
+
+    /**
+     * Prevents cross-site request forgery: any site can make a browser send a request with the user's credentials and
+     * from the user's machine.
+     */
+    private static void requireSameOrigin(HttpServletRequest request) {
+        // The forwarding node has checked the origin against its own host name. Another site cannot make a browser send
+        // this header.
+        boolean isForwarded = request.getHeader(HttpForwarder.FORWARDED_BY) != null;
+        if (isForwarded || !isFromOtherSite(request)) {
+            return;
+        }
+        throw BrokerException.of(
+                Reason.PERMISSION_DENIED,
+                "a browser sent this request from a page of another site; send it from a program, or from a page of this node");
+    }
+
+    /** Browsers send Sec-Fetch-Site only over TLS and on loopback, but send Origin with every modifying request. */
+    private static boolean isFromOtherSite(HttpServletRequest request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        if ("same-origin".equals(site)) {
+            return false;
+        }
+        String origin = request.getHeader("Origin");
+        if (origin != null && !isOf(request, origin)) {
+            return true;
+        }
+        boolean isLink = request.getMethod().equals("GET") && "document".equals(request.getHeader("Sec-Fetch-Dest"));
+        return site != null && !site.equals("none") && !isLink;
+    }
+
+    private static boolean isOf(HttpServletRequest request, String origin) {
+        String authority;
+        try {
+            authority = URI.create(origin).getRawAuthority();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        // A proxy may rewrite Host, and then reports the original host in a forwarding header.
+        return authority != null
+                && Stream.of(
+                                request.getHeader("Host"),
+                                request.getHeader("X-Forwarded-Host"),
+                                OriginAttribute.get(request).host().orElse(null))
+                        .anyMatch(authority::equalsIgnoreCase);
+    }
+
+    /** Uses the container's servlet mapping, because the same path can be spelled in many ways. */
+    private static boolean isProbe(HttpServletRequest request) {
+        return isServersHealth(request)
+                || (request.getServletPath().equals(BasePaths.API) && "/health".equals(request.getPathInfo()));
+    }
+
+    private static boolean isServersHealth(HttpServletRequest request) {
+        return request.getServletPath().equals("/health");
+    }
+
+    /**
+     * The application server's health report has details about the node. Callers who may not describe the cluster get
+     * only UP or DOWN.
+     */
+    static boolean seesOnlyStatus(HttpServletRequest request) {
+        return isServersHealth(request) && !of(request).seesCluster();
+    }
+
+    private Session signIn(HttpServletRequest request) {
+        CompletableFuture<Session> session = sessions.signIn(credentials(request));
+        boolean isWaiting = !session.isDone();
+        if (isWaiting && !permits.tryAcquire()) {
+            throw BrokerException.of(Reason.BROKER_BUSY, "too many passwords are being checked; retry")
+                    .retryAfter(BUSY_RETRY);
+        }
+        try {
+            return session.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof BrokerException refusal ? refusal : new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw BrokerException.of(Reason.BROKER_BUSY, "the password check timed out; retry")
+                    .retryAfter(BUSY_RETRY);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
+        } finally {
+            if (isWaiting) {
+                permits.release();
+            }
+        }
+    }
+
+    private static Credentials credentials(HttpServletRequest request) {
+        X509Certificate[] chain = (X509Certificate[]) request.getAttribute(CERTIFICATES);
+        return credentials(request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
+    }
+
+    private static Credentials credentials(
+            UnaryOperator<String> headers, List<X509Certificate> chain, RequestOrigin origin) {
+        return new Credentials(
+                Optional.ofNullable(headers.apply("Authorization")),
+                chain,
+                origin.address(),
+                Optional.ofNullable(headers.apply(ForwardedCaller.HEADER)));
+    }
+}

@@ -1,0 +1,96 @@
+package io.mq.web.forward;
+
+import io.mq.web.response.BodySource;
+
+import java.net.http.HttpResponse.BodySubscriber;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The body of the leader's response, read only as fast as this node's client consumes it.
+ *
+ * <p>Thread-safe.
+ */
+final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
+
+    /** The memory for the buffers of the connection to the leader, and for the open request on this node. */
+    static final int HELD_BYTES = 128 << 10;
+
+    /** Longer than an export waits for a page. */
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(70);
+
+    private final long length;
+    private final CompletableFuture<BodySource> subscribed = new CompletableFuture<>();
+    private volatile Subscription subscription;
+
+    /** The requested piece, or the final result once the body has ended. Guarded by {@code this}. */
+    private CompletableFuture<ByteBuffer> piece = new CompletableFuture<>();
+
+    ForwardedBody(long length) {
+        this.length = length;
+    }
+
+    @Override
+    public long length() {
+        return length;
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> next() {
+        CompletableFuture<ByteBuffer> asked = piece();
+        subscription.request(1);
+        return asked.orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private synchronized CompletableFuture<ByteBuffer> piece() {
+        return piece;
+    }
+
+    @Override
+    public void close() {
+        // Cancelling after the end of the body would close a reusable connection.
+        if (!piece().isDone() || piece().isCompletedExceptionally()) {
+            subscription.cancel();
+        }
+    }
+
+    @Override
+    public CompletionStage<BodySource> getBody() {
+        return subscribed;
+    }
+
+    @Override
+    public void onSubscribe(Subscription subscription) {
+        this.subscription = subscription;
+        subscribed.complete(this);
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> buffers) {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                buffers.stream().mapToInt(ByteBuffer::remaining).sum());
+        buffers.forEach(bytes::put);
+        CompletableFuture<ByteBuffer> asked;
+        synchronized (this) {
+            asked = piece;
+            piece = new CompletableFuture<>();
+        }
+        asked.complete(bytes.flip());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        subscribed.completeExceptionally(failure);
+        piece().completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+        piece().complete(null);
+    }
+}

@@ -1,0 +1,135 @@
+package io.mq.web.forward;
+
+import io.mq.web.resource.Responder;
+
+import io.mq.core.cluster.Leadership;
+import io.mq.core.config.RequestOrigin;
+import io.mq.core.session.ForwardedCaller;
+import io.mq.core.session.Session;
+import io.mq.web.request.ExtraParameters;
+import io.mq.web.request.OriginAttribute;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.OPTIONS;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Proxies a request to another node. Clients cannot call this resource; {@link ForwardingFilter} routes requests here.
+ */
+@Path(ForwardedResource.PATH)
+@RequestScoped
+@Consumes(MediaType.WILDCARD)
+@Produces(MediaType.WILDCARD)
+@ExtraParameters("")
+public class ForwardedResource {
+
+    static final String PATH = "forwarded";
+
+    @Inject
+    private HttpForwarderBean leader;
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @GET
+    public CompletionStage<Response> get(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    @OPTIONS
+    public CompletionStage<Response> options(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    @DELETE
+    public CompletionStage<Response> delete(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    @POST
+    public CompletionStage<Response> post(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    @PUT
+    public CompletionStage<Response> put(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    @PATCH
+    public CompletionStage<Response> patch(@Context ContainerRequestContext request) throws IOException {
+        return forward(request);
+    }
+
+    private CompletionStage<Response> forward(ContainerRequestContext request) throws IOException {
+        Object target = request.getProperty(ForwardingFilter.TARGET);
+        if (target == null) {
+            throw new NotFoundException();
+        }
+        Leadership leadership = (Leadership) request.getProperty(ForwardingFilter.LEADERSHIP);
+        URI base = request.getUriInfo().getBaseUri();
+        byte[] body = request.getEntityStream().readAllBytes();
+        RequestOrigin origin = (RequestOrigin) request.getProperty(OriginAttribute.NAME);
+        return responder.after(leader.send(
+                        new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
+                        leadership))
+                .thenCompose(answer -> {
+                    if (answer.body().length() < 0 || answer.body().length() > ForwardedBody.HELD_BYTES) {
+                        responder.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
+                    }
+                    return responder.stream(head(answer, base, origin), answer.body());
+                });
+    }
+
+    /** Returns the headers to forward. For an authenticated request, the caller's identity replaces the credentials. */
+    private Map<String, List<String>> headers(ContainerRequestContext request) {
+        Optional<String> caller = session.forwardedCaller();
+        if (caller.isEmpty()) {
+            return request.getHeaders();
+        }
+        Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.putAll(request.getHeaders());
+        headers.remove(HttpHeaders.AUTHORIZATION);
+        headers.put(ForwardedCaller.HEADER, List.of(caller.get()));
+        return headers;
+    }
+
+    private static Response.ResponseBuilder head(HttpForwarder.LeaderResponse answer, URI base, RequestOrigin origin) {
+        Response.ResponseBuilder response = Response.status(answer.status());
+        answer.headers()
+                .forEach((name, values) -> values.forEach(value -> response.header(
+                        name,
+                        name.equalsIgnoreCase(HttpHeaders.LOCATION)
+                                ? origin.external(URI.create(localLocation(value, base)))
+                                : value)));
+        return response;
+    }
+
+    /** Rewrites a Location header to point to this node, because the client may be unable to reach the leader. */
+    static String localLocation(String location, URI base) {
+        return base.resolve(URI.create(location).getRawPath()).toString();
+    }
+}

@@ -1,0 +1,301 @@
+package io.mq.web.forward;
+
+import io.mq.web.response.BodySource;
+
+import io.mq.core.broker.metrics.ForwardingCounters;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.config.SocketAddresses;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.tls.NodeDialing;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Redirect;
+import java.net.http.HttpClient.Version;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * Forwards requests to shard leaders. Returns the leader's response unchanged and streams its body.
+ *
+ * <p>Thread-safe.
+ */
+public final class HttpForwarder {
+
+    /** Marks a forwarded request. The value is the id of the forwarding node. */
+    public static final String FORWARDED_BY = "Mq-Forwarded-By";
+
+    /** Limited because each request may hold a body of the maximum message size. */
+    private static final int REQUESTS_MAX = 256;
+
+    /** Longer than any request waits for a message and then for memory. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
+
+    private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    /** Hop-by-hop headers, and headers that the HTTP client sets itself. Source: RFC 9110, 7.6.1. */
+    private static final Set<String> HOP_BY_HOP_HEADERS = Set.of(
+            "connection",
+            "keep-alive",
+            "proxy-authenticate",
+            "proxy-authorization",
+            "proxy-connection",
+            "te",
+            "trailer",
+            "transfer-encoding",
+            "upgrade",
+            "host",
+            "content-length",
+            "expect");
+
+    /**
+     * This node has already evaluated these headers. A leader that trusts this node's address would accept forged
+     * values.
+     */
+    private static final Pattern PROXY_HEADERS = Pattern.compile("(?i)forwarded|x-forwarded-.*");
+
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
+    private final String nodeId;
+    private final ForwardingCounters metrics;
+    private final Optional<NodeDialing> dialing;
+    private final Executor executor;
+    private final HttpClient client;
+    private final Semaphore permits = new Semaphore(REQUESTS_MAX);
+
+    /** The requests in flight, with their destinations. */
+    private final Map<CompletableFuture<?>, ForwardingTarget> open = new ConcurrentHashMap<>();
+
+    /** @param leader the leader at the time when the request started */
+    private record ForwardingTarget(Leadership leadership, NodeAddresses leader) {
+
+        boolean hasLeaderChanged() {
+            return !leadership.otherLeader().equals(Optional.of(leader));
+        }
+    }
+
+    /**
+     * A request as it was received.
+     *
+     * @param target the path and query, in their original encoding
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
+    record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {}
+
+    /** The leader's response, without hop-by-hop headers. */
+    record LeaderResponse(NodeAddresses leader, int status, Map<String, List<String>> headers, BodySource body) {}
+
+    /**
+     * @param leaderships one for each shard
+     * @param dialing empty if the nodes have no certificates
+     * @param connectTimeout includes the TLS handshake
+     */
+    HttpForwarder(
+            List<Leadership> leaderships,
+            String nodeId,
+            ForwardingCounters metrics,
+            Optional<NodeDialing> dialing,
+            Duration connectTimeout,
+            Executor executor) {
+        this.metrics = metrics;
+        this.nodeId = nodeId;
+        this.dialing = dialing;
+        this.executor = executor;
+        this.client = client(dialing, connectTimeout, executor);
+        leaderships.forEach(leadership -> leadership.onChange(this::cancelRequestsToFormerLeaders));
+    }
+
+    private static HttpClient client(Optional<NodeDialing> dialing, Duration connectTimeout, Executor executor) {
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(Version.HTTP_1_1)
+                .followRedirects(Redirect.NEVER)
+                .connectTimeout(connectTimeout)
+                .executor(executor);
+        dialing.ifPresent(node -> builder.sslContext(node.context()).sslParameters(node.parameters()));
+        return builder.build();
+    }
+
+    /**
+     * Forwards a request. Without a response, the future fails with a {@link BrokerException} whose reason indicates
+     * whether the request may have taken effect.
+     *
+     * @param leadership identifies the shard whose leader must serve the request
+     */
+    CompletableFuture<LeaderResponse> send(Request request, Leadership leadership) {
+        Optional<String> from = first(request.headers(), FORWARDED_BY);
+        if (from.isPresent()) {
+            return CompletableFuture.failedFuture(BrokerException.notLeading(
+                    "node '%s' forwarded the request to this node, which is not the leader, or not yet; retry"
+                            .formatted(from.get())));
+        }
+        Optional<NodeAddresses> leader = leadership.otherLeader();
+        if (leader.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    BrokerException.notLeading(
+                            "there is no leader at the moment: no majority of the cluster is reachable, or an election is in progress; retry"));
+        }
+        if (!permits.tryAcquire()) {
+            return CompletableFuture.failedFuture(BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "%d requests are already waiting for the leader; retry later".formatted(REQUESTS_MAX))
+                    .retryAfter(BUSY_RETRY));
+        }
+        return send(request, new ForwardingTarget(leadership, leader.get()));
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are keys by identity.
+    private CompletableFuture<LeaderResponse> send(Request request, ForwardingTarget destination) {
+        NodeAddresses leader = destination.leader;
+        CompletableFuture<HttpResponse<BodySource>> sent;
+        try {
+            sent = dialing.isPresent() && leader.takesTls()
+                    ? sendEncrypted(request, leader)
+                    : client.sendAsync(onward("http://" + leader.http(), request), HttpForwarder::body);
+        } catch (RuntimeException e) {
+            permits.release();
+            throw e;
+        }
+        open.put(sent, destination);
+        // The leader may have changed before this request was registered.
+        cancelRequestsToFormerLeaders();
+        // The JDK completes this future in the common pool, and a change of leader cancels it on a cluster thread.
+        return sent.handleAsync(
+                (response, failure) -> {
+                    open.remove(sent);
+                    permits.release();
+                    if (failure != null) {
+                        throw refusal(request, leader, failure);
+                    }
+                    metrics.call();
+                    metrics.bytes(request.body().length
+                            + response.headers()
+                                    .firstValueAsLong("content-length")
+                                    .orElse(0));
+                    return new LeaderResponse(
+                            leader,
+                            response.statusCode(),
+                            endToEndHeaders(response.headers().map()),
+                            response.body());
+                },
+                executor);
+    }
+
+    /**
+     * Connects by IP address. Given a host name, the HTTP client would request that name's certificate (SNI) instead of
+     * the node certificate. The DNS lookup may block, so it runs on the executor.
+     */
+    private CompletableFuture<HttpResponse<BodySource>> sendEncrypted(Request request, NodeAddresses leader) {
+        CompletableFuture<HttpResponse<BodySource>> answer = new CompletableFuture<>();
+        executor.execute(() -> {
+            try {
+                CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
+                        onward("https://" + SocketAddresses.resolved(leader.http()), request), HttpForwarder::body);
+                var unusedCompletion = sent.whenCompleteAsync(
+                        (response, failure) -> {
+                            if (failure != null) {
+                                answer.completeExceptionally(failure);
+                            } else if (!answer.complete(response)) {
+                                response.body().close();
+                            }
+                        },
+                        executor);
+                var unusedCancellation = answer.whenComplete((response, failure) -> {
+                    if (answer.isCancelled()) {
+                        sent.cancel(true);
+                    }
+                });
+            } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        });
+        return answer;
+    }
+
+    private static ForwardedBody body(HttpResponse.ResponseInfo head) {
+        return new ForwardedBody(
+                head.headers().firstValueAsLong("content-length").orElse(-1));
+    }
+
+    private HttpRequest onward(String server, Request request) {
+        HttpRequest.Builder onward = HttpRequest.newBuilder(URI.create(server + request.target()))
+                .timeout(TIMEOUT)
+                .method(
+                        request.method(),
+                        request.body().length == 0
+                                ? BodyPublishers.noBody()
+                                : BodyPublishers.ofByteArray(request.body()));
+        endToEndHeaders(request.headers()).forEach((name, values) -> {
+            if (!PROXY_HEADERS.matcher(name).matches()) {
+                values.forEach(value -> onward.header(name, value));
+            }
+        });
+        return onward.setHeader(FORWARDED_BY, nodeId).build();
+    }
+
+    private static Map<String, List<String>> endToEndHeaders(Map<String, List<String>> headers) {
+        Set<String> named = all(headers, "connection")
+                .flatMap(value -> Stream.of(value.split(",")))
+                .map(name -> name.strip().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        return headers.entrySet().stream()
+                .filter(header -> {
+                    String name = header.getKey().toLowerCase(Locale.ROOT);
+                    return !name.startsWith(":") && !HOP_BY_HOP_HEADERS.contains(name) && !named.contains(name);
+                })
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private static Stream<String> all(Map<String, List<String>> headers, String name) {
+        return headers.entrySet().stream()
+                .filter(header -> header.getKey().equalsIgnoreCase(name))
+                .flatMap(header -> header.getValue().stream());
+    }
+
+    private static Optional<String> first(Map<String, List<String>> headers, String name) {
+        return all(headers, name).findFirst();
+    }
+
+    private static BrokerException refusal(Request request, NodeAddresses leader, Throwable failure) {
+        Throwable cause = Failures.cause(failure);
+        boolean hasChangedNothing = cause instanceof ConnectException
+                || cause instanceof HttpConnectTimeoutException
+                || cause instanceof SSLHandshakeException
+                || SAFE_METHODS.contains(request.method());
+        return hasChangedNothing
+                ? BrokerException.notLeading(
+                        "the leader, node '%s' at %s, cannot be reached from this node, or is no longer the leader; retry here or on another node: %s"
+                                .formatted(leader.nodeId(), leader.http(), cause))
+                : BrokerException.of(
+                        Reason.OUTCOME_UNKNOWN,
+                        "node '%s' at %s did not respond, so the outcome of the request is not known: %s"
+                                .formatted(leader.nodeId(), leader.http(), cause));
+    }
+
+    private void cancelRequestsToFormerLeaders() {
+        open.forEach((sent, destination) -> {
+            if (destination.hasLeaderChanged()) {
+                sent.cancel(true);
+            }
+        });
+    }
+}

@@ -1,0 +1,58 @@
+package io.mq.web.forward;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.tls.NodeTls;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Owns this node's {@link HttpForwarder} and the threads that handle its responses. */
+@ApplicationScoped
+public class HttpForwarderBean {
+
+    @Inject
+    private Broker broker;
+
+    @Inject
+    private NodeTls tls;
+
+    private ExecutorService executor;
+    private HttpForwarder requests;
+
+    @PostConstruct
+    void start() {
+        // A thread may block on DNS. The limit on forwarded requests also bounds the number of threads.
+        executor = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task, "mq-web-leader");
+            thread.setDaemon(true);
+            return thread;
+        });
+        requests = new HttpForwarder(
+                broker.leaderships(),
+                broker.status().nodeId(),
+                broker.status().counters().forwarded(),
+                tls.dialing(),
+                connectTimeout(),
+                executor);
+    }
+
+    /** The timeout is short, so that a client can soon retry on another node. */
+    public Duration connectTimeout() {
+        return Duration.ofSeconds(2);
+    }
+
+    CompletionStage<HttpForwarder.LeaderResponse> send(HttpForwarder.Request request, Leadership leadership) {
+        return requests.send(request, leadership);
+    }
+
+    @PreDestroy
+    void stop() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,24 @@
+package io.mq.web.grizzly;
+
+import org.glassfish.grizzly.Connection;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+import org.glassfish.grizzly.http.server.HttpServerFilter;
+import org.glassfish.grizzly.http.server.HttpServerProbe;
+import org.glassfish.grizzly.http.server.Request;
+
+/**
+ * Marks a request with an Upgrade header and no body as complete. Apache HttpClient sends this header with every GET.
+ * Grizzly treats the rest of the connection as the body even if the upgrade is ignored, so reading the body would
+ * block.
+ */
+public final class IgnoredUpgradeProbe extends HttpServerProbe.Adapter {
+
+    @Override
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
+    public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
+        HttpRequestPacket packet = request.getRequest();
+        if (packet.isIgnoreContentModifiers() && packet.getContentLength() <= 0 && !packet.isChunked()) {
+            packet.setExpectContent(false);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.mq.web.grizzly;
+
+import java.util.regex.Pattern;
+import org.glassfish.grizzly.Connection;
+import org.glassfish.grizzly.http.server.HttpServerFilter;
+import org.glassfish.grizzly.http.server.HttpServerProbe;
+import org.glassfish.grizzly.http.server.Request;
+import org.glassfish.grizzly.http.util.RequestURIRef;
+
+/**
+ * Escapes paths that contain an invalid percent-encoding (such as {@code /t%ZZ}), a zero byte or a backslash. Grizzly
+ * would otherwise handle them itself, with status 200 or without an explanation. Once escaped, they reach the
+ * resources, which reject the invalid name.
+ */
+public final class MalformedPathProbe extends HttpServerProbe.Adapter {
+
+    private static final Pattern BARE = Pattern.compile("%(?![0-9A-Fa-f]{2})|%(?=00|5[Cc])");
+
+    @Override
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
+    public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
+        RequestURIRef path = request.getRequest().getRequestURIRef();
+        String sent = path.getURI();
+        String readable = BARE.matcher(sent.replace("\\", "%5C")).replaceAll("%25");
+        if (!readable.equals(sent)) {
+            path.setURI(readable);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.mq.web.grizzly;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
+import org.glassfish.grizzly.Connection;
+import org.glassfish.grizzly.http.Protocol;
+import org.glassfish.grizzly.http.server.HttpServerFilter;
+import org.glassfish.grizzly.http.server.HttpServerProbe;
+import org.glassfish.grizzly.http.server.Request;
+import org.glassfish.grizzly.nio.NIOConnection;
+
+/**
+ * Shrinks the send buffer of event streams, so that a client that stops reading is detected. The kernel's default
+ * buffer would hold hours of events.
+ */
+public final class SendBufferProbe extends HttpServerProbe.Adapter {
+    private static final Logger LOG = System.getLogger(SendBufferProbe.class.getName());
+
+    /** Enough for one or two events. */
+    private static final int SEND_BUFFER_BYTES = 2048;
+
+    @Override
+    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
+    public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
+        if (!request.getRequestURI().startsWith("/api/v1/events") || !(connection instanceof NIOConnection socket)) {
+            return;
+        }
+        // HTTP/2 streams share a connection, and a stall shows in the stream's flow-control window.
+        if (!isHttp2(request)) {
+            shrinkBuffers(socket);
+            // The small buffer would slow down later responses on this connection.
+            request.getResponse().setHeader("Connection", "close");
+        }
+    }
+
+    private static boolean isHttp2(Request request) {
+        String offer = request.getHeader("Upgrade");
+        return request.getProtocol() == Protocol.HTTP_2_0 || (offer != null && offer.startsWith("h2c"));
+    }
+
+    private static void shrinkBuffers(NIOConnection socket) {
+        try {
+            ((SocketChannel) socket.getChannel()).setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "The client of an event stream has disconnected", e);
+        }
+    }
+}

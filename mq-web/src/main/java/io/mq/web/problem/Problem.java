@@ -1,0 +1,113 @@
+package io.mq.web.problem;
+
+import io.mq.core.error.BrokerException;
+import io.mq.web.request.Field;
+import jakarta.json.bind.Jsonb;
+import jakarta.json.bind.JsonbBuilder;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
+import jakarta.ws.rs.core.Response.Status;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The body of an error response. Source: RFC 9457.
+ *
+ * @param type the machine-readable kind of problem
+ * @param title the same for every problem of this type
+ * @param status the HTTP status
+ * @param detail what was wrong, what was expected, and what to do next
+ * @param reason the last part of the type; equals the reason in gRPC's ErrorInfo
+ * @param metadata machine-readable details
+ */
+public record Problem(
+        String type, String title, int status, String detail, String reason, Map<String, String> metadata) {
+
+    public static final String MEDIA_TYPE = "application/problem+json";
+
+    private static final int UNAUTHORIZED = 401;
+
+    /** Makes browsers prompt for a password. */
+    private static final String SIGN_IN = "Basic realm=\"mq\", charset=\"UTF-8\"";
+
+    private static final Jsonb JSON = JsonbBuilder.create();
+
+    private static final String TYPE_PREFIX = "urn:mq:problem:";
+
+    public static Problem of(BrokerException e) {
+        return of(statusOf(e), e.reason().name(), e.getMessage(), e.metadata());
+    }
+
+    /** Describes an HTTP-level error, such as an unknown path or an unsupported method or media type. */
+    public static Problem ofHttp(int status, String method, String path) {
+        String place = Field.shown(path);
+        return ofHttp(
+                status,
+                switch (status) {
+                    case 404 -> "there is nothing at " + place;
+                    case 405 -> "%s is not allowed at %s; the Allow header lists the supported methods".formatted(method, place);
+                    case 406 -> "%s cannot produce any of the accepted media types; omit the Accept header".formatted(place);
+                    case 415 -> place + " requires JSON; send it with Content-Type: application/json";
+                    default -> "%s %s was refused".formatted(method, place);
+                });
+    }
+
+    static Problem ofHttp(int status, String detail) {
+        Status known = Status.fromStatusCode(status);
+        String reason = known == null
+                ? "HTTP_" + status
+                : known.getReasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z]+", "_");
+        return of(status, reason, detail + "; /openapi describes the API", Map.of());
+    }
+
+    private static Problem of(int status, String reason, String detail, Map<String, String> metadata) {
+        String title =
+                reason.charAt(0) + reason.substring(1).toLowerCase(Locale.ROOT).replace('_', ' ');
+        return new Problem(TYPE_PREFIX + reason, title, status, detail, reason, metadata);
+    }
+
+    ResponseBuilder response() {
+        ResponseBuilder response = Response.status(status).type(MEDIA_TYPE).entity(this);
+        return status == UNAUTHORIZED ? response.header(HttpHeaders.WWW_AUTHENTICATE, SIGN_IN) : response;
+    }
+
+    public byte[] json() {
+        return JSON.toJson(this).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Writes this problem to a servlet response, for use outside JAX-RS. */
+    public void write(HttpServletResponse response) throws IOException {
+        byte[] body = json();
+        response.setStatus(status);
+        if (status == UNAUTHORIZED) {
+            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, SIGN_IN);
+        }
+        response.setContentType(MEDIA_TYPE);
+        response.setContentLength(body.length);
+        response.getOutputStream().write(body);
+    }
+
+    private static int statusOf(BrokerException e) {
+        return switch (e.reason()) {
+            case MESSAGE_TOO_LARGE, HEADERS_TOO_LARGE -> 413;
+            case DISK_FULL -> 507;
+            default ->
+                switch (e.reason().kind()) {
+                    case NOT_FOUND -> 404;
+                    case ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED -> 409;
+                    case INVALID_ARGUMENT -> 400;
+                    case OUT_OF_RANGE -> 416;
+                    case RESOURCE_EXHAUSTED -> 429;
+                    case UNAVAILABLE -> 503;
+                    case OUTCOME_UNKNOWN -> 504;
+                    case UNAUTHENTICATED -> 401;
+                    case PERMISSION_DENIED -> 403;
+                    case DATA_LOSS, INTERNAL -> 500;
+                };
+        };
+    }
+}

@@ -1,0 +1,158 @@
+package io.mq.web.representation;
+
+import io.mq.web.representation.AccessJson.AuditEvent;
+import io.mq.web.representation.AccessJson.AuditEventList;
+import io.mq.web.representation.AccessJson.CreatedToken;
+import io.mq.web.representation.AccessJson.Explanation;
+import io.mq.web.representation.AccessJson.Me;
+import io.mq.web.representation.AccessJson.QuotaJson;
+import io.mq.web.representation.AccessJson.QuotaList;
+import io.mq.web.representation.AccessJson.RuleDetails;
+import io.mq.web.representation.AccessJson.RuleList;
+import io.mq.web.representation.AccessJson.TokenDetails;
+import io.mq.web.representation.AccessJson.TokenList;
+import io.mq.web.representation.AccessJson.UserDetails;
+import io.mq.web.representation.AccessJson.UserList;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.MultivaluedMap;
+import jakarta.ws.rs.ext.MessageBodyWriter;
+import jakarta.ws.rs.ext.Provider;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Renders the responses of access control and shredding for clients that accept plain text. */
+@Provider
+@Produces(MediaType.TEXT_PLAIN)
+public class AccessText implements MessageBodyWriter<Record> {
+
+    @Override
+    public boolean isWriteable(Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
+        return type.getEnclosingClass() == AccessJson.class || type == ShreddedTopic.class;
+    }
+
+    @Override
+    public void writeTo(
+            Record content,
+            Class<?> type,
+            Type genericType,
+            Annotation[] annotations,
+            MediaType mediaType,
+            MultivaluedMap<String, Object> headers,
+            OutputStream out)
+            throws IOException {
+        out.write(text(content).getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String text(Record content) {
+        if (content instanceof ShreddedTopic shredded) {
+            return shredded.text();
+        }
+        if (content instanceof Me me) {
+            return me.name() == null ? "not authenticated\n" : "%s %s\n".formatted(me.name(), me.roles());
+        }
+        if (content instanceof UserList list) {
+            return table(List.of("user", "roles", "password"), list.users(), AccessText::row);
+        }
+        if (content instanceof UserDetails user) {
+            return text(new UserList(List.of(user)));
+        }
+        if (content instanceof RuleList list) {
+            return table(List.of("id", "rule"), list.rules(), rule -> List.of(rule.id(), rule.rule()));
+        }
+        if (content instanceof RuleDetails rule) {
+            return text(new RuleList(List.of(rule)));
+        }
+        if (content instanceof TokenList list) {
+            return table(List.of("id", "owner", "label", "expires", "good for"), list.tokens(), AccessText::row);
+        }
+        if (content instanceof QuotaList list) {
+            return table(
+                    List.of(
+                            "for",
+                            "bytes/s in",
+                            "bytes/s out",
+                            "messages/s in",
+                            "messages/s out",
+                            "connections",
+                            "topics"),
+                    list.quotas(),
+                    AccessText::row);
+        }
+        if (content instanceof QuotaJson quota) {
+            return text(new QuotaList(List.of(quota)));
+        }
+        if (content instanceof AuditEventList list) {
+            return table(
+                    List.of("time", "user", "address", "action", "object", "outcome", "detail"),
+                    list.events(),
+                    AccessText::row);
+        }
+        if (content instanceof CreatedToken created) {
+            return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
+        }
+        Explanation why = (Explanation) content;
+        String rule = why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
+        return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule);
+    }
+
+    private static <T> String table(List<String> header, List<T> items, Function<T, List<String>> row) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(header);
+        items.forEach(item -> rows.add(row.apply(item)));
+        return TextTable.of(rows);
+    }
+
+    private static List<String> row(UserDetails user) {
+        return List.of(user.name(), String.join(", ", user.roles()), user.hasPassword() ? "yes" : "none");
+    }
+
+    private static List<String> row(QuotaJson quota) {
+        return List.of(
+                quota.user() == null ? "role:" + quota.role() : "user:" + quota.user(),
+                bound(quota.publishBytes()),
+                bound(quota.consumeBytes()),
+                bound(quota.publishMessages()),
+                bound(quota.consumeMessages()),
+                bound(quota.connections()),
+                bound(quota.topics()));
+    }
+
+    private static String bound(Long max) {
+        return Objects.toString(max, "any");
+    }
+
+    private static List<String> row(TokenDetails token) {
+        return List.of(
+                token.id(),
+                token.owner(),
+                token.label(),
+                token.expiresAt() == null ? "never" : token.expiresAt(),
+                token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()));
+    }
+
+    /**
+     * Replaces control characters: callers supply some of these values, and must not be able to forge a row or control
+     * the reader's terminal.
+     */
+    private static List<String> row(AuditEvent event) {
+        return Stream.of(
+                        event.time(),
+                        event.user(),
+                        event.address(),
+                        event.action(),
+                        event.object(),
+                        event.outcome(),
+                        event.detail())
+                .map(text -> text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?"))
+                .toList();
+    }
+}

@@ -1,0 +1,123 @@
+package io.mq.web.representation;
+
+import io.mq.web.problem.Problem;
+
+import io.mq.core.config.DurationText;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.Settlement;
+import io.mq.web.representation.MessageJson.Content;
+import io.mq.web.request.Field;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.json.bind.annotation.JsonbProperty;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The JSON requests and responses of queue workers. */
+public final class WorkJson {
+
+    private static final int MESSAGES_MAX = 1000;
+
+    /** Longer than any valid token. Responses echo the token and must stay small. */
+    private static final int TOKEN_CHARS_MAX = 200;
+
+    private WorkJson() {}
+
+    /** @param waitTime {@code wait} in JSON; Java does not allow that name for a record component */
+    public record Receive(
+            @Within(min = 1, max = MESSAGES_MAX) Integer max,
+            @JsonbProperty("wait") Duration waitTime,
+            Duration lease,
+            Encoding encoding,
+            String consumerId) {}
+
+    public record Received(List<ReceivedMessage> messages, String lease) {
+
+        public static Received of(List<LeasedMessage> messages, Duration lease, MessageBody body) {
+            return new Received(
+                    messages.stream()
+                            .map(leased -> ReceivedMessage.of(leased, body))
+                            .toList(),
+                    DurationText.format(lease));
+        }
+    }
+
+    public record ReceivedMessage(
+            String token,
+            int attempt,
+            int partition,
+            long offset,
+            String messageId,
+            String timestamp,
+            String key,
+            String payload,
+            Map<String, String> headers) {
+
+        static ReceivedMessage of(LeasedMessage leased, MessageBody body) {
+            QueuedRecord message = leased.message();
+            Content content = Content.of(message.record(), body);
+            return new ReceivedMessage(
+                    leased.token(),
+                    leased.attempt(),
+                    message.partition(),
+                    message.offset(),
+                    message.messageId(),
+                    message.appendTime().toString(),
+                    content.key(),
+                    content.payload(),
+                    content.headers());
+        }
+    }
+
+    public record Settle(@Required List<WorkResult> results) {
+
+        public List<Settlement> toSettlements() {
+            if (results.size() > MESSAGES_MAX) {
+                throw Field.invalid("results", "must be at most %d, found %d".formatted(MESSAGES_MAX, results.size()));
+            }
+            return IntStream.range(0, results.size())
+                    .mapToObj(i -> results.get(i).toSettlement("results[" + i + "]."))
+                    .toList();
+        }
+    }
+
+    public record WorkResult(
+            @Required String token, @Required String action, Duration delay, String reason) {
+
+        Settlement toSettlement(String path) {
+            if (token.length() > TOKEN_CHARS_MAX) {
+                throw Field.invalid(path + "token", "must be a token returned by receive, found " + Field.shown(token));
+            }
+            return new Settlement(
+                    token,
+                    EnumNames.read(path + "action", action, Settlement.Action.values()),
+                    Optional.ofNullable(delay),
+                    reason == null ? "" : reason);
+        }
+    }
+
+    public record Settled(List<SettleResult> results) {
+
+        public static Settled of(List<Settlement> asked, List<Settlement.Result> results) {
+            return new Settled(IntStream.range(0, asked.size())
+                    .mapToObj(i -> SettleResult.of(asked.get(i), results.get(i)))
+                    .toList());
+        }
+    }
+
+    /** Contains {@code state} if {@code ok} is true, otherwise {@code error}. */
+    public record SettleResult(String token, boolean ok, String state, Problem error) {
+
+        static SettleResult of(Settlement asked, Settlement.Result result) {
+            return new SettleResult(
+                    asked.token(),
+                    result.failure().isEmpty(),
+                    result.state().map(EnumNames::of).orElse(null),
+                    result.failure().map(Problem::of).orElse(null));
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.AccessJson;
+import io.mq.web.representation.EnumNames;
+
+import io.mq.core.session.Audit;
+import io.mq.core.session.Session;
+import io.mq.web.representation.AccessJson.AddRule;
+import io.mq.web.representation.AccessJson.AlterUser;
+import io.mq.web.representation.AccessJson.AuditEvent;
+import io.mq.web.representation.AccessJson.AuditEventList;
+import io.mq.web.representation.AccessJson.CreateToken;
+import io.mq.web.representation.AccessJson.CreateUser;
+import io.mq.web.representation.AccessJson.CreatedToken;
+import io.mq.web.representation.AccessJson.Explanation;
+import io.mq.web.representation.AccessJson.Me;
+import io.mq.web.representation.AccessJson.QuotaJson;
+import io.mq.web.representation.AccessJson.QuotaList;
+import io.mq.web.representation.AccessJson.RuleDetails;
+import io.mq.web.representation.AccessJson.RuleList;
+import io.mq.web.representation.AccessJson.TokenDetails;
+import io.mq.web.representation.AccessJson.TokenList;
+import io.mq.web.representation.AccessJson.UserDetails;
+import io.mq.web.representation.AccessJson.UserList;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Manages users, rules, quotas and tokens. Every node serves these requests for the whole cluster. */
+@Path(AccessResource.PATH)
+@RequestScoped
+@Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
+public class AccessResource {
+
+    public static final String PATH = "access";
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @GET
+    @Path("me")
+    public Me me(@QueryParam("topic") String topic, @QueryParam("group") String group) {
+        return Me.of(session, EnumNames.given(topic), EnumNames.given(group));
+    }
+
+    @GET
+    @CaughtUp
+    @Path("users")
+    public UserList users() {
+        return new UserList(
+                session.access().users().stream().map(UserDetails::of).toList());
+    }
+
+    @POST
+    @Path("users")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> createUser(CreateUser user) {
+        return responder.of(
+                session.access().createUser(user.name(), Optional.ofNullable(user.password()), user.roleSet()),
+                created -> created(UserDetails.of(created)));
+    }
+
+    @PATCH
+    @Path("users/{name}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<UserDetails> alterUser(@PathParam("name") String name, AlterUser change) {
+        return responder.of(
+                session.access().alterUser(name, Optional.ofNullable(change.password()), change.roleSet()),
+                UserDetails::of);
+    }
+
+    @DELETE
+    @Path("users/{name}")
+    public CompletionStage<Response> deleteUser(@PathParam("name") String name) {
+        return gone(session.access().deleteUser(name));
+    }
+
+    @GET
+    @CaughtUp
+    @Path("rules")
+    public RuleList rules() {
+        return new RuleList(
+                session.access().rules().stream().map(RuleDetails::of).toList());
+    }
+
+    @POST
+    @Path("rules")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> addRule(AddRule rule) {
+        return responder.of(
+                session.access().addRule(rule.allows(), rule.subject(), rule.permission()),
+                added -> created(RuleDetails.of(added)));
+    }
+
+    @DELETE
+    @Path("rules/{id}")
+    public CompletionStage<Response> deleteRule(@PathParam("id") String id) {
+        return gone(session.access().deleteRule(id));
+    }
+
+    @GET
+    @CaughtUp
+    @Path("quotas")
+    public QuotaList quotas() {
+        return new QuotaList(
+                session.access().quotas().stream().map(QuotaJson::of).toList());
+    }
+
+    @PUT
+    @Path("quotas")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<QuotaJson> setQuota(QuotaJson quota) {
+        return responder.of(session.access().setQuota(quota.read()), QuotaJson::of);
+    }
+
+    @DELETE
+    @Path("quotas")
+    public CompletionStage<Response> deleteQuota(@QueryParam("user") String user, @QueryParam("role") String role) {
+        return gone(session.access().deleteQuota(AccessJson.subject(user, role)));
+    }
+
+    @GET
+    @CaughtUp
+    @Path("tokens")
+    public TokenList tokens() {
+        return new TokenList(
+                session.access().tokens().stream().map(TokenDetails::of).toList());
+    }
+
+    @POST
+    @Path("tokens")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> createToken(CreateToken token) {
+        return responder.of(
+                session.access()
+                        .createToken(
+                                Optional.ofNullable(token.owner()),
+                                token.label(),
+                                Optional.ofNullable(token.expiresIn()),
+                                token.permissions()),
+                created -> created(CreatedToken.of(created)));
+    }
+
+    @DELETE
+    @Path("tokens/{id}")
+    public CompletionStage<Response> deleteToken(@PathParam("id") String id) {
+        return gone(session.access().deleteToken(id));
+    }
+
+    /** Returns the rule that allows or denies an operation to a user. */
+    @GET
+    @CaughtUp
+    @Path("why")
+    public Explanation explain(
+            @QueryParam("user") String user,
+            @QueryParam("operation") @Required String operation,
+            @QueryParam("resource") @Required String resource) {
+        return Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource));
+    }
+
+    /** Each node has its own audit log. */
+    @GET
+    @Path("audit")
+    public CompletionStage<AuditEventList> audit(
+            @QueryParam("limit") @DefaultValue("0") @Within(min = 0, max = 1000) Integer limit,
+            @QueryParam("outcome") String outcome) {
+        return responder.of(
+                session.access().audit(limit, EnumNames.find("outcome", outcome, Audit.Outcome.values())),
+                events -> new AuditEventList(events.stream().map(AuditEvent::of).toList()));
+    }
+
+    private static Response created(Object entity) {
+        return Response.status(Response.Status.CREATED).entity(entity).build();
+    }
+
+    private CompletionStage<Response> gone(CompletableFuture<Void> deleted) {
+        return responder.of(deleted, done -> Response.noContent().build());
+    }
+}

@@ -1,0 +1,74 @@
+package io.mq.web.resource;
+
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.session.Session;
+import io.mq.web.representation.ClusterJson.Cluster;
+import io.mq.web.representation.ClusterJson.NewLeader;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Describes and manages nodes and shards. Every node serves these requests for the whole cluster. */
+@Path(ClusterResource.PATH)
+@RequestScoped
+@Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
+public class ClusterResource {
+
+    public static final String PATH = "cluster";
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @GET
+    public CompletionStage<Cluster> describe() {
+        return shown(session.describeCluster());
+    }
+
+    @POST
+    @Path("nodes/{nodeId}/drain")
+    public CompletionStage<Cluster> drain(@PathParam("nodeId") String nodeId) {
+        return shown(session.drainNode(nodeId));
+    }
+
+    @POST
+    @Path("nodes/{nodeId}/resume")
+    public CompletionStage<Cluster> resume(@PathParam("nodeId") String nodeId) {
+        return shown(session.resumeNode(nodeId));
+    }
+
+    @DELETE
+    @Path("nodes/{nodeId}")
+    public CompletionStage<Cluster> remove(@PathParam("nodeId") String nodeId) {
+        return shown(session.removeNode(nodeId));
+    }
+
+    @PUT
+    @Path("shards/{shard}/leader")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Cluster> transfer(@PathParam("shard") String shard, NewLeader leader) {
+        return shown(session.transferLeader(shard, leader.nodeId()));
+    }
+
+    @POST
+    @Path("upgrade")
+    public CompletionStage<Cluster> finishUpgrade() {
+        return shown(session.finishUpgrade());
+    }
+
+    private CompletionStage<Cluster> shown(CompletableFuture<ClusterDescription> cluster) {
+        return responder.of(cluster, Cluster::of);
+    }
+}

@@ -1,0 +1,94 @@
+package io.mq.web.resource;
+
+import io.mq.web.problem.Problem;
+import io.mq.web.representation.OverviewJson;
+import io.mq.web.response.BodySource;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.session.WatchSession;
+import jakarta.json.bind.Jsonb;
+import jakarta.json.bind.JsonbBuilder;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Periodically sends the overview to one client, as server-sent events. */
+final class EventStream implements BodySource {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /**
+     * Longer than the delay that a few lost packets cause. The socket has a small send buffer, so a stall shows
+     * quickly.
+     */
+    private static final Duration STALL_MAX = Duration.ofSeconds(5);
+
+    /** Limited because each stream builds its own overview in every interval. */
+    private static final int STREAMS_MAX = 32;
+
+    private static final Semaphore PERMITS = new Semaphore(STREAMS_MAX);
+    private static final Jsonb JSON = JsonbBuilder.create();
+
+    private final WatchSession watch;
+    private final Responder responder;
+    private long eventsLeft;
+    private long delayMillis;
+
+    private EventStream(WatchSession watch, Responder responder, long events) {
+        this.watch = watch;
+        this.responder = responder;
+        this.eventsLeft = events;
+    }
+
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many streams are open */
+    static CompletionStage<Response> send(WatchSession watch, Responder responder, long events) {
+        if (!PERMITS.tryAcquire()) {
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY,
+                            "%d event streams are already open on this node; close one, or poll the overview"
+                                    .formatted(STREAMS_MAX))
+                    .retryAfter(INTERVAL);
+        }
+        responder.exchange().setIdleMax(STALL_MAX);
+        return responder.stream(
+                Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, responder, events));
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> next() {
+        if (eventsLeft-- == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> due =
+                new CompletableFuture<Void>().completeOnTimeout(null, delayMillis, TimeUnit.MILLISECONDS);
+        delayMillis = INTERVAL.toMillis();
+        return responder.after(due)
+                .thenCompose(now -> responder.after(watch.sample()))
+                .handle((sample, failure) -> {
+                    if (failure == null) {
+                        return event("overview", OverviewJson.Overview.of(sample, null));
+                    }
+                    // The caller's credentials are no longer valid, or the node is shutting down.
+                    eventsLeft = 0;
+                    return event("problem", Problem.of(Failures.refusal(failure, "the statistics cannot be read")));
+                });
+    }
+
+    private static ByteBuffer event(String name, Object content) {
+        return ByteBuffer.wrap(
+                ("event: " + name + "\ndata: " + JSON.toJson(content) + "\n\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void close() {
+        PERMITS.release();
+    }
+}

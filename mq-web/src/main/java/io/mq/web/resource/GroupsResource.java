@@ -1,0 +1,148 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.EnumNames;
+
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.overview.GroupSample;
+import io.mq.core.session.Session;
+import io.mq.web.representation.GroupJson.CommitOffset;
+import io.mq.web.representation.GroupJson.CommittedOffset;
+import io.mq.web.representation.GroupJson.GroupConfig;
+import io.mq.web.representation.GroupJson.GroupDetails;
+import io.mq.web.representation.GroupJson.GroupList;
+import io.mq.web.representation.GroupJson.GroupOffsets;
+import io.mq.web.representation.GroupJson.SeekGroup;
+import io.mq.web.representation.GroupJson.SoughtGroup;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToDoubleFunction;
+
+/** Describes and manages consumer groups and their offsets. */
+@Path("groups")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class GroupsResource {
+
+    private static final Map<String, ToDoubleFunction<GroupSample>> SORTS = Map.of(
+            "members", GroupSample::members,
+            "lag", group -> (double) group.lag().messages(),
+            "lagSeconds", group -> -(double) group.lag().oldestMillis(),
+            "consumedPerSecond", GroupSample::consumedPerSecond,
+            "leased", group -> (double) group.count(DeliveryState.LEASED),
+            "delayed", group -> (double) group.count(DeliveryState.DELAYED),
+            "parked", group -> (double) group.count(DeliveryState.PARKED),
+            "dead", group -> (double) group.count(DeliveryState.DEAD));
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @GET
+    @CaughtUp
+    public CompletionStage<GroupList> list(
+            @BeanParam ListParameters asked,
+            @QueryParam("topic") @DefaultValue("") String topic,
+            @QueryParam("state") @DefaultValue("") String state,
+            @QueryParam("ackMode") @DefaultValue("") String ackMode,
+            @QueryParam("minLag") @DefaultValue("0") @Within(min = 0) Long minLag,
+            @QueryParam("minDead") @DefaultValue("0") @Within(min = 0) Long minDead) {
+        Optional<GroupSample.State> wantedState = EnumNames.find("state", state, GroupSample.State.values());
+        Optional<GroupRecord.Kind> kind = EnumNames.find("ackMode", ackMode, GroupRecord.Kind.values());
+        return responder.of(session.watch().sample(), sample -> {
+            List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
+                    .stream()
+                            .filter(group -> asked.admits(group.name()))
+                            .filter(group -> kind.isEmpty() || group.kind() == kind.get())
+                            .filter(group -> wantedState.isEmpty() || group.state() == wantedState.get())
+                            .filter(group ->
+                                    group.lag().messages() >= minLag && group.count(DeliveryState.DEAD) >= minDead)
+                            .toList();
+            return GroupList.of(asked.page(groups, GroupSample::name, SORTS), groups.size());
+        });
+    }
+
+    @GET
+    @CaughtUp
+    @Path("{group}")
+    public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
+        GroupDescription description = session.describeGroup(group);
+        return responder.of(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+    }
+
+    @PATCH
+    @Path("{group}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
+        return responder.of(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
+    }
+
+    @PUT
+    @Path("{group}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
+        return alter(group, change);
+    }
+
+    @DELETE
+    @Path("{group}")
+    public CompletionStage<Response> delete(@PathParam("group") String group) {
+        return responder.of(
+                session.deleteGroup(group), deleted -> Response.noContent().build());
+    }
+
+    @GET
+    @CaughtUp
+    @Path("{group}/offsets")
+    public GroupOffsets offsets(@PathParam("group") String group, @QueryParam("topic") @Required String topic) {
+        return GroupOffsets.of(session.offsets(group, topic));
+    }
+
+    @PUT
+    @Path("{group}/offsets")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<CommittedOffset> commit(@PathParam("group") String group, CommitOffset commit) {
+        return responder.of(
+                session.commit(
+                        group,
+                        commit.topic(),
+                        commit.partition() == null ? 0 : commit.partition(),
+                        commit.offset(),
+                        commit.metadata() == null ? "" : commit.metadata()),
+                committed -> new CommittedOffset(committed.offset()));
+    }
+
+    @POST
+    @Path("{group}/seek")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<SoughtGroup> seek(@PathParam("group") String group, SeekGroup seek) {
+        CompletionStage<List<TopicSeekResult>> sought = Boolean.TRUE.equals(seek.allTopics())
+                ? session.seekAllTopics(group, seek.positionInAllTopics(), Boolean.TRUE.equals(seek.dryRun()))
+                : responder.of(session.seekTopic(seek.asRequest(group)), List::of);
+        return responder.of(sought, SoughtGroup::of);
+    }
+}

@@ -1,0 +1,71 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.EnumNames;
+
+import io.mq.core.broker.topic.Page;
+import io.mq.core.broker.topic.Ranking;
+import io.mq.web.request.Field;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.QueryParam;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/** The query parameters that filter, sort and paginate the lists of topics and groups. */
+public class ListParameters {
+    private static final String BY_NAME = "name";
+
+    @QueryParam("prefix")
+    @DefaultValue("")
+    private String prefix;
+
+    @QueryParam("search")
+    @DefaultValue("")
+    private String search;
+
+    @QueryParam("sort")
+    @DefaultValue("")
+    private String sort;
+
+    @QueryParam("order")
+    @DefaultValue("")
+    private String order;
+
+    @QueryParam("pageToken")
+    @DefaultValue("")
+    private String pageToken;
+
+    @QueryParam("pageSize")
+    @DefaultValue("0")
+    private Integer pageSize;
+
+    private enum Order {
+        ASC,
+        DESC
+    }
+
+    boolean admits(String name) {
+        return name.startsWith(prefix)
+                && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
+    }
+
+    /** @param metrics the numeric sort keys, by the name of their JSON member */
+    <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> metrics) {
+        Optional<ToDoubleFunction<T>> metric = Optional.ofNullable(metrics.get(sort));
+        if (metric.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {
+            throw Field.invalid(
+                    "sort",
+                    "must be one of %s, %s, found %s"
+                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.shown(sort)));
+        }
+        boolean isDescending = EnumNames.find("order", order, Order.values())
+                .map(Order.DESC::equals)
+                .orElse(metric.isPresent());
+        return Page.ranked(
+                rows, new Ranking<>(nameOf, metric, isDescending), new Page.Request(prefix, pageToken, pageSize));
+    }
+}

@@ -1,0 +1,101 @@
+package io.mq.web.resource;
+
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.session.Session;
+import io.mq.web.representation.TopicJson.TopicDetails;
+import io.mq.web.representation.TopicJson.TopicPartition;
+import io.mq.web.request.ExtraParameters;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Request;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.StreamingOutput;
+import jakarta.ws.rs.core.Variant;
+import java.util.List;
+
+/** Exposes the metrics of the node and of single topics. */
+@Path("/")
+@RequestScoped
+public class MetricsResource {
+
+    private static final ExpositionFormats FORMATS = ExpositionFormats.init();
+
+    private static final Object SCRAPING = new Object();
+
+    private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
+
+    /** The first format is used if the scraper has no preference. */
+    private static final List<Variant> WRITTEN =
+            Variant.mediaTypes(MediaType.TEXT_PLAIN_TYPE, OPEN_METRICS).build();
+
+    @Inject
+    private PrometheusRegistry registry;
+
+    @Inject
+    private Session session;
+
+    /** A topic's current size, and its traffic since the node started. */
+    public record TopicMetrics(
+            String topic,
+            long messages,
+            long bytes,
+            long publishedMessages,
+            long publishedBytes,
+            double publishedPerSecond,
+            long deliveredMessages,
+            long deliveredBytes,
+            double deliveredPerSecond,
+            List<TopicPartition> partitions) {}
+
+    /** Always returns a text format, because scrapers that prefer another format also accept text. */
+    @GET
+    @ExtraParameters("")
+    public Response all(@Context Request request) {
+        session.requireClusterVisible();
+        Variant preferred = request.selectVariant(WRITTEN);
+        ExpositionFormatWriter writer =
+                preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
+                        ? FORMATS.getOpenMetricsTextFormatWriter()
+                        : FORMATS.getPrometheusTextFormatWriter();
+        StreamingOutput body = out -> {
+            // With many topics a scrape allocates tens of megabytes, so only one runs at a time. The write goes to
+            // memory and never blocks on the client.
+            synchronized (SCRAPING) {
+                writer.write(out, registry.scrape());
+            }
+        };
+        return Response.ok(body)
+                .header(HttpHeaders.CONTENT_TYPE, writer.getContentType())
+                .build();
+    }
+
+    @GET
+    @Path("topic/{name}")
+    @Produces(MediaType.APPLICATION_JSON)
+    public TopicMetrics topic(@PathParam("name") String name) {
+        TopicDescription description = session.describeTopic(name);
+        TopicCounters metrics = session.topicCounters(description.topic());
+        return new TopicMetrics(
+                name,
+                description.messages(),
+                description.bytes(),
+                metrics.publishedMessages(),
+                metrics.publishedBytes(),
+                metrics.publishedPerSecond(),
+                metrics.deliveredMessages(),
+                metrics.deliveredBytes(),
+                metrics.deliveredPerSecond(),
+                TopicDetails.of(description).partitions());
+    }
+}

@@ -1,0 +1,142 @@
+package io.mq.web.resource;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerHealth;
+import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.shard.RecoverySummary;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.session.Session;
+import io.mq.core.tls.NodeTls;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports this node's status, endpoints and health. */
+@Path("/")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class NodeResource {
+
+    @Inject
+    private Broker broker;
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private NodeTls tls;
+
+    /** @param grpc host and port; absent while the node is starting */
+    public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls) {}
+
+    public record Health(boolean live, boolean ready, List<String> problems) {}
+
+    /** Statistics of the journal replay at the last start. */
+    public record Recovery(long commands, long bytes, double milliseconds) {}
+
+    /** A share of the memory budget. */
+    public record MemoryShare(
+            String name, String content, boolean heap, long limitBytes, long usedBytes, long refusals) {
+
+        static MemoryShare of(MemoryAccount account) {
+            Share share = account.share();
+            return new MemoryShare(
+                    share.label(),
+                    share.content(),
+                    share.isOnHeap(),
+                    account.limit(),
+                    account.used(),
+                    account.refusals());
+        }
+    }
+
+    public record Node(
+            String nodeId,
+            String version,
+            String dataDirectory,
+            Recovery recovery,
+            double checkpointAgeSeconds,
+            long replayableJournalBytes,
+            long usableDiskBytes,
+            int subscriptions,
+            List<MemoryShare> memory,
+            Health health,
+            List<String> warnings) {}
+
+    @GET
+    @Path("node")
+    public Node node() {
+        session.requireClusterVisible();
+        BrokerStatus status = broker.status();
+        RecoverySummary recovery = status.recovery();
+        return new Node(
+                status.nodeId(),
+                status.version(),
+                status.dataDirectory().toString(),
+                new Recovery(recovery.commands(), recovery.bytes(), recovery.nanos() / 1e6),
+                status.checkpointAge().toMillis() / 1000.0,
+                status.replayableJournalBytes(),
+                status.usableDiskBytes(),
+                status.subscriptions(),
+                broker.memory().accounts().stream().map(MemoryShare::of).toList(),
+                show(status.health()),
+                status.warnings());
+    }
+
+    /** Lets a client that has only the HTTP address discover the gRPC address. Any user may call it. */
+    @GET
+    @Path("endpoints")
+    public Endpoints endpoints(@Context HttpServletRequest request, @Context UriInfo uri) {
+        session.requireUser();
+        BrokerStatus status = broker.status();
+        String grpc = reachable(
+                        status.grpcAddresses(),
+                        request.getLocalAddr(),
+                        uri.getBaseUri().getHost())
+                .orElse(null);
+        return new Endpoints(
+                status.nodeId(), status.version(), grpc, tls.forClients().isPresent());
+    }
+
+    /**
+     * If gRPC listens on the address that the client connected to, returns the host name that the client used, because
+     * that name is routable and matches the certificate. Otherwise returns the first listen address.
+     */
+    static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
+        return listening.stream()
+                .filter(each -> askedHost != null
+                        && (each.getAddress().isAnyLocalAddress()
+                                || each.getAddress().getHostAddress().equals(reached)))
+                .map(each -> askedHost + ":" + each.getPort())
+                .findFirst()
+                .or(() -> listening.stream()
+                        .map(each -> new HostAndPort(each.getHostString(), each.getPort()).toString())
+                        .findFirst());
+    }
+
+    /** Probes need no credentials. Only callers who may describe the cluster get the list of problems. */
+    @GET
+    @Path("health")
+    public Response health() {
+        BrokerHealth health = broker.status().health();
+        return Response.status(health.isReady() ? Response.Status.OK : Response.Status.SERVICE_UNAVAILABLE)
+                .entity(session.seesCluster() ? show(health) : new Health(health.isLive(), health.isReady(), List.of()))
+                .build();
+    }
+
+    private static Health show(BrokerHealth health) {
+        return new Health(health.isLive(), health.isReady(), health.problems());
+    }
+}

@@ -1,0 +1,93 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.MessageJson;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.session.Session;
+import io.mq.web.representation.MessageJson.Acknowledged;
+import io.mq.web.representation.MessageJson.PublishMessage;
+import io.mq.web.request.ExtraParameters;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Publishes one message per request. */
+@Path("topics/{topic}/messages")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class PublishResource {
+
+    /** Query parameters with this prefix are message headers. */
+    static final String HEADER_PARAMETER = "header.";
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> publish(@PathParam("topic") String topic, PublishMessage message) {
+        return publish(message.toRequest(topic));
+    }
+
+    @POST
+    @Consumes(MediaType.WILDCARD)
+    @ExtraParameters(HEADER_PARAMETER)
+    public CompletionStage<Response> publishRaw(
+            @PathParam("topic") String topic,
+            @QueryParam("key") String key,
+            @QueryParam("partition") Integer partition,
+            @QueryParam("durability") Durability durability,
+            @QueryParam("deadLetter") Boolean deadLetter,
+            @QueryParam("delay") Duration delay,
+            @QueryParam("deliverAt") Instant deliverAt,
+            @QueryParam("ttl") Duration ttl,
+            @Context UriInfo uri,
+            byte[] payload) {
+        Record message = new Record(
+                Optional.ofNullable(key).map(StandardCharsets.UTF_8::encode),
+                ByteBuffer.wrap(payload),
+                MessageJson.headersOf(headerParameters(uri)));
+        return publish(MessageJson.request(
+                topic, message, partition, durability, deadLetter, MessageJson.due(delay, deliverAt), ttl));
+    }
+
+    static Map<String, String> headerParameters(UriInfo uri) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        uri.getQueryParameters().forEach((name, values) -> {
+            if (name.startsWith(HEADER_PARAMETER)) {
+                headers.put(name.substring(HEADER_PARAMETER.length()), values.get(0));
+            }
+        });
+        return headers;
+    }
+
+    private CompletionStage<Response> publish(PublishRequest request) {
+        return responder.of(
+                session.publish(request),
+                published -> Response.status(Response.Status.CREATED)
+                        .entity(Acknowledged.of(published))
+                        .build());
+    }
+}

@@ -1,0 +1,279 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.DeadLetterJson;
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.MessageJson;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.session.QueueSession;
+import io.mq.core.session.Session;
+import io.mq.web.representation.DeadLetterJson.Discard;
+import io.mq.web.representation.DeadLetterJson.FailureReasonList;
+import io.mq.web.representation.QueueJson.Changed;
+import io.mq.web.representation.QueueJson.EditMessage;
+import io.mq.web.representation.QueueJson.Explained;
+import io.mq.web.representation.QueueJson.Place;
+import io.mq.web.representation.QueueJson.QueuedMessage;
+import io.mq.web.representation.QueueJson.QueuedMessageList;
+import io.mq.web.representation.QueueJson.Redrive;
+import io.mq.web.representation.QueueJson.RedriveJob;
+import io.mq.web.representation.QueueJson.Selection;
+import io.mq.web.representation.WorkJson.Receive;
+import io.mq.web.representation.WorkJson.Received;
+import io.mq.web.representation.WorkJson.Settle;
+import io.mq.web.representation.WorkJson.Settled;
+import io.mq.web.request.Field;
+import io.mq.web.request.OriginAttribute;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Serves one group's view of a topic's messages. A request that waits for a message holds no thread. */
+@Path("topics/{topic}/groups/{group}")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class QueueResource {
+
+    public static final String EXPLAIN = "explain";
+
+    private static final DeliveryState[] LISTED = {
+        DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED, DeliveryState.DEAD
+    };
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @Inject
+    private Configuration configuration;
+
+    @POST
+    @Path("receive")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Received> receive(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @Context HttpServletRequest http,
+            Receive asked) {
+        WorkRequest request = new WorkRequest(
+                topic,
+                group,
+                Objects.requireNonNullElse(asked.consumerId(), ""),
+                OriginAttribute.get(http).address(),
+                Optional.ofNullable(asked.lease()));
+        Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
+        Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
+        int max = Objects.requireNonNullElse(asked.max(), 1);
+        return responder.after(
+                        responder.exchange().longPoll(wait, () -> session.queues().receive(request, max, wait)))
+                .thenCompose(leasedBatch -> send(leasedBatch, encoding));
+    }
+
+    /** Reads leased messages once memory is available. If the wait fails, releases them without using an attempt. */
+    private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
+        return responder.exchange()
+                .awaitResponseMemory(leasedBatch.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * leasedBatch.count())
+                .whenComplete((granted, refusal) -> {
+                    if (refusal != null) {
+                        leasedBatch.release();
+                    }
+                })
+                .thenCompose(granted -> responder.after(leasedBatch.open()))
+                .thenCompose(
+                        messages -> responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body)));
+    }
+
+    @POST
+    @Path("settle")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Settled> settle(
+            @PathParam("topic") String topic, @PathParam("group") String group, Settle asked) {
+        List<Settlement> settlements = asked.toSettlements();
+        return responder.of(
+                session.queues().settle(topic, group, settlements), results -> Settled.of(settlements, results));
+    }
+
+    @GET
+    @Path(EXPLAIN)
+    public CompletionStage<Explained> explain(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("partition") @DefaultValue("0") Integer partition,
+            @QueryParam("offset") @Required Long offset) {
+        return responder.of(session.queues().explain(topic, group, new MessagePlace(partition, offset)), Explained::of);
+    }
+
+    @GET
+    @Path("messages")
+    public CompletionStage<QueuedMessageList> list(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state,
+            @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("cause") String cause,
+            @QueryParam("reason") String reason,
+            @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
+            @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
+            @QueryParam("pageToken") @DefaultValue("") String pageToken) {
+        QueueSession queues = session.queues();
+        Listing.Request request = new Listing.Request(
+                EnumNames.read("state", state, LISTED), search, DeadLetterJson.filter(cause, reason), pageSize, pageToken);
+        return loadPage(() -> queues.list(topic, group, request))
+                .thenCompose(page -> responder.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
+    }
+
+    private CompletableFuture<Listing> loadPage(Supplier<CompletionStage<Listing>> page) {
+        return responder.loadAndMeasure(
+                page,
+                listing -> listing.messages().stream()
+                        .flatMap(listed ->
+                                Stream.concat(Stream.of(listed.message().record()), listed.original().stream()))
+                        .mapToLong(MessageJson::heapBytes)
+                        .sum());
+    }
+
+    @GET
+    @Path("export")
+    @Produces(Export.MEDIA_TYPE)
+    public CompletionStage<Response> export(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state,
+            @QueryParam("search") @DefaultValue("") String search,
+            @QueryParam("cause") String cause,
+            @QueryParam("reason") String reason,
+            @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
+        QueueSession queues = session.queues();
+        DeliveryState wanted = EnumNames.read("state", state, LISTED);
+        FailureFilter failure = DeadLetterJson.filter(cause, reason);
+        return Export.send(
+                responder,
+                token -> loadPage(() -> queues.list(
+                                topic, group, new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token))
+                        .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
+                encoding);
+    }
+
+    @PATCH
+    @Path("messages/{partition}/{offset}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<QueuedMessage> edit(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @PathParam("partition") Integer partition,
+            @PathParam("offset") Long offset,
+            EditMessage edit) {
+        if (edit.payload() == null && edit.headers() == null && edit.removeHeaders() == null) {
+            throw Field.invalid("payload", "or headers or removeHeaders is required");
+        }
+        Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
+        Optional<ByteBuffer> payload =
+                Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
+        // The response contains the edited and the original message. Reserve the maximum, because their sizes are known
+        // only after the edit has taken effect.
+        return responder.exchange()
+                .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))
+                .thenCompose(granted -> responder.after(session.queues()
+                        .edit(
+                                topic,
+                                group,
+                                new MessagePlace(partition, offset),
+                                payload,
+                                edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
+                                edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()))))
+                .thenCompose(edited -> responder.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
+    }
+
+    @POST
+    @Path("free")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> free(
+            @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
+        return responder.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::new);
+    }
+
+    @POST
+    @Path("skip")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> skip(
+            @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
+        return responder.of(session.queues().skip(topic, group, Place.read(selection.messages())), Changed::new);
+    }
+
+    @GET
+    @Path("reasons")
+    public CompletionStage<FailureReasonList> reasons(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("state") @DefaultValue("dead") String state) {
+        return responder.of(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
+    }
+
+    @POST
+    @Path("discard")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> discard(
+            @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
+        return responder.of(session.queues().discard(topic, group, asked.toRequest()), Changed::new);
+    }
+
+    @POST
+    @Path("redrive")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<RedriveJob> redrive(
+            @PathParam("topic") String topic, @PathParam("group") String group, Redrive asked) {
+        RedriveRequest request = asked.toRequest();
+        FailureFilter failure = DeadLetterJson.filter(asked.cause(), asked.reason());
+        if (failure.equals(FailureFilter.ANY)) {
+            return responder.of(session.queues().redrive(topic, group, request), RedriveJob::of);
+        }
+        if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
+            throw Field.invalid("reason", "and cause select the messages for a new redrive; omit messages and action");
+        }
+        return responder.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
+    }
+
+    @GET
+    @Path("redrive")
+    public CompletionStage<RedriveJob> showRedrive(@PathParam("topic") String topic, @PathParam("group") String group) {
+        return responder.of(
+                session.queues().redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW)), RedriveJob::of);
+    }
+}

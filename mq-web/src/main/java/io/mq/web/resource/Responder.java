@@ -1,0 +1,132 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.MessageBody;
+import io.mq.web.response.BodyPump;
+import io.mq.web.response.BodySource;
+
+import io.mq.core.error.BrokerException;
+import io.mq.web.transport.Exchange;
+import io.mq.web.transport.HttpMemory;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Turns the broker's futures into the response to one request. The thread that completes a future also runs its
+ * dependent stages, including JAX-RS, and may be the journal thread. Resources therefore pass every future through this
+ * class, which continues on an HTTP worker thread.
+ */
+public final class Responder {
+
+    /** Reserved in addition to the memory that a failed read needed, so that the retry can load further data. */
+    private static final int RETRY_MARGIN_BYTES = 64 << 10;
+
+    private final Exchange exchange;
+    private final HttpServletResponse response;
+    private final boolean isHead;
+
+    public Responder(Exchange exchange, HttpServletResponse response, boolean isHead) {
+        this.exchange = exchange;
+        this.response = response;
+        this.isHead = isHead;
+    }
+
+    public Exchange exchange() {
+        return exchange;
+    }
+
+    /** Completes like the given stage, but on a worker thread, even if the stage fails. */
+    public <T> CompletableFuture<T> after(CompletionStage<T> stage) {
+        return stage.whenCompleteAsync((value, failure) -> {}, exchange.executor())
+                .toCompletableFuture();
+    }
+
+    <T, R> CompletionStage<R> of(CompletionStage<T> content, Function<T, R> answer) {
+        return after(content).thenApply(answer);
+    }
+
+    /**
+     * Reads messages within the memory budget. If the read fails for lack of memory, waits for that memory and retries.
+     *
+     * @param read must request memory from its argument, in bytes, and must have no effect if the request is denied
+     */
+    <T> CompletableFuture<T> load(Function<LongPredicate, CompletionStage<T>> read) {
+        HttpMemory.Charge memory = exchange.responseMemory();
+        AtomicLong lacking = new AtomicLong();
+        LongPredicate budget = bytes -> {
+            if (bytes == 0) {
+                memory.resize(0);
+            } else if (!memory.tryGrowTo(bytes)) {
+                lacking.set(bytes);
+                return false;
+            }
+            return true;
+        };
+        return after(read.apply(budget))
+                .exceptionallyCompose(failure -> lacking.get() == 0
+                        ? CompletableFuture.failedFuture(failure)
+                        : exchange.awaitResponseMemory(lacking.get() + RETRY_MARGIN_BYTES)
+                                .thenCompose(granted -> load(read)));
+    }
+
+    /**
+     * Like {@link #load}, for a read whose size is known only afterwards. The reading thread charges the result to the
+     * budget or drops it, so each such thread holds at most one uncharged result.
+     */
+    <T> CompletableFuture<T> loadAndMeasure(Supplier<CompletionStage<T>> read, ToLongFunction<T> bytes) {
+        return load(budget -> read.get().thenApply(result -> {
+            if (!budget.test(bytes.applyAsLong(result))) {
+                throw new NoMemoryException();
+            }
+            return result;
+        }));
+    }
+
+    /** The error for a response that does not fit the memory budget. */
+    BrokerException noMemory() {
+        return exchange.responseMemory().refusal();
+    }
+
+    /** Sends JSON that contains messages. The entity must get keys and payloads from {@link MessageBody#encode}. */
+    <R> CompletionStage<R> sendJson(Encoding encoding, Function<MessageBody, R> entity) {
+        MessageBody body = new MessageBody(encoding);
+        return send(Response.ok().type(MediaType.APPLICATION_JSON), body.appendJson(entity.apply(body)));
+    }
+
+    <R> CompletionStage<R> send(Response.ResponseBuilder head, MessageBody body) {
+        exchange.responseMemory().resize(body.heldBytes());
+        return stream(head, body);
+    }
+
+    /**
+     * Writes the response directly, because JAX-RS writers cannot pause for a slow client.
+     *
+     * @return completes with null once the response is written, so that JAX-RS only ends the request
+     */
+    public <R> CompletionStage<R> stream(Response.ResponseBuilder builder, BodySource body) {
+        Response head = builder.build();
+        response.setStatus(head.getStatus());
+        head.getStringHeaders().forEach((name, values) -> {
+            response.setHeader(name, values.get(0));
+            values.stream().skip(1).forEach(value -> response.addHeader(name, value));
+        });
+        if (body.length() >= 0) {
+            response.setContentLengthLong(body.length());
+        }
+        return new BodyPump(exchange, response, body).start(!isHead).thenApply(ended -> null);
+    }
+
+    /** Never reaches a client, because {@link #load} retries. */
+    private static final class NoMemoryException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+    }
+}

@@ -1,0 +1,51 @@
+package io.mq.web.resource;
+
+import io.mq.core.search.Query;
+import io.mq.core.session.Session;
+import io.mq.web.representation.SearchJson.FoundMessages;
+import io.mq.web.request.ExtraParameters;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Tails all partitions of a topic. A waiting request holds no thread. */
+@Path("topics/{topic}/tail")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class TailResource {
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @GET
+    @ExtraParameters(PublishResource.HEADER_PARAMETER)
+    public CompletionStage<FoundMessages> tail(
+            @PathParam("topic") String topic,
+            @QueryParam("last") @DefaultValue("0") @Within(min = 0, max = 1000) Integer last,
+            @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = 30_000) Duration wait,
+            @BeanParam SearchParameters asked) {
+        Query query = asked.toQuery(topic);
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return asked.answer(responder, () -> {
+            // This tail starts at the end of the topic, so a retry would silently skip the messages that the first run
+            // found.
+            if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
+                throw responder.noMemory();
+            }
+            return session.watch().tail(query, last, wait);
+        });
+    }
+}

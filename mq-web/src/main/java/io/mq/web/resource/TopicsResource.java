@@ -1,0 +1,144 @@
+package io.mq.web.resource;
+
+import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.ShreddedTopic;
+
+import io.mq.core.broker.topic.Page;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.overview.Gauges;
+import io.mq.core.session.Session;
+import io.mq.web.representation.TopicJson.AlterTopic;
+import io.mq.web.representation.TopicJson.CreateTopic;
+import io.mq.web.representation.TopicJson.TopicDetails;
+import io.mq.web.representation.TopicJson.TopicList;
+import io.mq.web.representation.TopicJson.TopicSettings;
+import io.mq.web.representation.TopicJson.TopicSummary;
+import io.mq.web.request.OriginAttribute;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.BeanParam;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriBuilder;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToDoubleFunction;
+
+/** Describes and manages topics. */
+@Path("topics")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class TopicsResource {
+
+    private static final Map<String, ToDoubleFunction<TopicSummary>> SORTS = Map.of(
+            "partitions", TopicSummary::partitions,
+            "messages", TopicSummary::messages,
+            "bytes", TopicSummary::bytes,
+            "scheduled", TopicSummary::scheduled,
+            "publishedPerSecond", TopicSummary::publishedPerSecond,
+            "deliveredPerSecond", TopicSummary::deliveredPerSecond,
+            "groups", TopicSummary::groups,
+            "lag", TopicSummary::lag,
+            "dead", TopicSummary::dead);
+
+    private static final Object DESCRIBING = new Object();
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> create(
+            CreateTopic request, @Context UriInfo uri, @Context HttpServletRequest http) {
+        String name = request.name();
+        int partitions = request.partitions() == null ? 0 : request.partitions();
+        String topics = OriginAttribute.get(http).external(uri.getAbsolutePath());
+        return responder.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
+            Response.ResponseBuilder response = created.isNew()
+                    ? Response.created(UriBuilder.fromUri(topics).path(name).build())
+                    : Response.ok();
+            return response.entity(TopicDetails.of(session.describeTopic(created.topic())))
+                    .build();
+        });
+    }
+
+    @GET
+    @CaughtUp
+    public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
+        List<Gauges.TopicReading> topics = readings(asked);
+        return responder.of(session.watch().sample(), sample -> {
+            Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
+            return new TopicList(
+                    page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
+        });
+    }
+
+    /** Runs for one request at a time, because the descriptions of all partitions may take megabytes. */
+    private List<Gauges.TopicReading> readings(ListParameters asked) {
+        synchronized (DESCRIBING) {
+            return session.topics().stream()
+                    .filter(each -> asked.admits(each.topic().name()))
+                    .map(TopicDescription::reading)
+                    .toList();
+        }
+    }
+
+    @GET
+    @CaughtUp
+    @Path("{topic}")
+    public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
+        TopicDescription description = session.describeTopic(topic);
+        return responder.of(
+                session.watch().sample(),
+                sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
+    }
+
+    @PATCH
+    @Path("{topic}")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<TopicDetails> alter(@PathParam("topic") String topic, AlterTopic request) {
+        int partitions = request.partitions() == null ? 0 : request.partitions();
+        return responder.of(
+                session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
+                altered -> TopicDetails.of(session.describeTopic(altered)));
+    }
+
+    @DELETE
+    @Path("{topic}")
+    public CompletionStage<Response> delete(@PathParam("topic") String topic) {
+        return responder.of(
+                session.deleteTopic(topic), deleted -> Response.noContent().build());
+    }
+
+    @DELETE
+    @Path("{topic}/scheduled/{scheduleId}")
+    public CompletionStage<Response> cancelScheduled(
+            @PathParam("topic") String topic, @PathParam("scheduleId") String scheduleId) {
+        return responder.of(
+                session.cancelScheduled(topic, scheduleId),
+                cancelled -> Response.noContent().build());
+    }
+
+    @POST
+    @Path("{topic}/shred")
+    @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
+    public CompletionStage<ShreddedTopic> shred(@PathParam("topic") String topic) {
+        return responder.of(session.shredTopic(topic), ShreddedTopic::of);
+    }
+}
