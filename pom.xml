@@ -309,7 +309,7 @@
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

@@ -131,8 +131,9 @@ public enum Compression {
         long frame = Zstd.findFrameCompressedSize(
                 source.array(), source.arrayOffset() + source.position(), source.remaining());
         if (frame != source.remaining()) {
-            throw new InvalidBatchException("records: expected one ZSTD frame of %d bytes, found one of %d followed by more data"
-                    .formatted(source.remaining(), frame));
+            throw new InvalidBatchException(
+                    "records: expected one ZSTD frame of %d bytes, found one of %d followed by more data"
+                            .formatted(source.remaining(), frame));
         }
     }
 

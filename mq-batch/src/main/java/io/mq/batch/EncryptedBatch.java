@@ -51,7 +51,8 @@ public final class EncryptedBatch {
         ByteBuffer plain = batch.bytes();
         int size = batch.sizeInBytes();
         ByteBuffer encrypted = ByteBuffer.allocate(size + OVERHEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        encrypted.put(0, plain, 0, RecordBatch.HEADER_BYTES)
+        encrypted
+                .put(0, plain, 0, RecordBatch.HEADER_BYTES)
                 .putInt(RecordBatch.ATTRIBUTES_AT, plain.getInt(RecordBatch.ATTRIBUTES_AT) | RecordBatch.ENCRYPTED)
                 .putLong(RecordBatch.HEADER_BYTES, keyId);
         RecordBatch.putLengths(encrypted);
@@ -102,7 +103,8 @@ public final class EncryptedBatch {
      * @throws GeneralSecurityException if the batch was encrypted with another key or for another partition, or was
      *     modified
      */
-    public static RecordBatch decrypt(RecordBatch batch, int topicId, int partition, BatchCipher cipher, ByteBuffer target)
+    public static RecordBatch decrypt(
+            RecordBatch batch, int topicId, int partition, BatchCipher cipher, ByteBuffer target)
             throws GeneralSecurityException {
         ByteBuffer encrypted = batch.bytes();
         int size = decryptedSize(batch);
@@ -119,7 +121,9 @@ public final class EncryptedBatch {
                 plain.array(),
                 plain.arrayOffset() + CONTENT_AT);
         plain.putInt(RecordBatch.RECORDS_CRC_AT, plain.getInt(CONTENT_AT))
-                .putInt(RecordBatch.ATTRIBUTES_AT, encrypted.getInt(RecordBatch.ATTRIBUTES_AT) & ~RecordBatch.ENCRYPTED);
+                .putInt(
+                        RecordBatch.ATTRIBUTES_AT,
+                        encrypted.getInt(RecordBatch.ATTRIBUTES_AT) & ~RecordBatch.ENCRYPTED);
         RecordBatch.putLengths(plain);
         target.position(target.position() + size);
         RecordBatch result = RecordBatch.wrap(plain);

@@ -419,8 +419,8 @@ public final class RecordBatch {
             return inHeader;
         }
         if (frameSize(bytes, 0) != bytes.limit()) {
-            return Optional.of(
-                    "batch length: the frame declares %d bytes, found %d".formatted(frameSize(bytes, 0), bytes.limit()));
+            return Optional.of("batch length: the frame declares %d bytes, found %d"
+                    .formatted(frameSize(bytes, 0), bytes.limit()));
         }
         return mismatch("batch records CRC", bytes.getInt(RECORDS_CRC_AT), computeRecordsCrc());
     }

@@ -73,7 +73,9 @@ class BatchValidationTest {
     void recordPastTheEndIsRefused() {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES + 1] = 100;
-        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "past the end of the records");
+        assertRefused(
+                RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()),
+                "past the end of the records");
     }
 
     @Test

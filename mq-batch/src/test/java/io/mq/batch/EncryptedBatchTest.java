@@ -40,7 +40,8 @@ class EncryptedBatchTest {
         }
     };
 
-    private static RecordBatch opened(RecordBatch encrypted, int topicId, int partition) throws GeneralSecurityException {
+    private static RecordBatch opened(RecordBatch encrypted, int topicId, int partition)
+            throws GeneralSecurityException {
         ByteBuffer target =
                 ByteBuffer.allocate(EncryptedBatch.decryptedSize(encrypted) + 3).position(3);
         RecordBatch opened = EncryptedBatch.decrypt(encrypted, topicId, partition, SHIFT, target);
@@ -96,7 +97,8 @@ class EncryptedBatchTest {
     }
 
     private static void assertDoesNotOpen(RecordBatch encrypted, int topicId, int partition) {
-        assertThatExceptionOfType(GeneralSecurityException.class).isThrownBy(() -> opened(encrypted, topicId, partition));
+        assertThatExceptionOfType(GeneralSecurityException.class)
+                .isThrownBy(() -> opened(encrypted, topicId, partition));
     }
 
     @Test

@@ -10,12 +10,12 @@ import io.mq.cli.command.ContextCommand;
 import io.mq.cli.command.DeadLettersCommand;
 import io.mq.cli.command.GroupCommand;
 import io.mq.cli.command.MessageCommand;
+import io.mq.cli.command.OptionValues;
 import io.mq.cli.command.PublishCommand;
 import io.mq.cli.command.StatusCommand;
 import io.mq.cli.command.TailCommand;
 import io.mq.cli.command.TopicCommand;
 import io.mq.cli.command.UserCommand;
-import io.mq.cli.command.OptionValues;
 import io.mq.cli.shell.Shell;
 import java.util.Comparator;
 import java.util.List;
@@ -72,8 +72,9 @@ final class CommandTree {
      */
     static CommandLine of(CliInvocation call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
-        root.usageMessage().description("The command-line client for mq. It connects to a standalone node or to any node of a"
-                    + " cluster.");
+        root.usageMessage()
+                .description("The command-line client for mq. It connects to a standalone node or to any node of a"
+                        + " cluster.");
         root.addOption(OptionSpec.builder("--help", "-h")
                 .usageHelp(true)
                 .scopeType(ScopeType.INHERIT)

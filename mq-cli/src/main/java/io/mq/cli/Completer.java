@@ -55,7 +55,8 @@ final class Completer {
     }
 
     private List<String> all() {
-        CommandSpec command = CommandTree.of(new CliInvocation(shell), shell, before).getCommandSpec();
+        CommandSpec command =
+                CommandTree.of(new CliInvocation(shell), shell, before).getCommandSpec();
         int arguments = 0;
         for (Iterator<String> words = before.iterator(); words.hasNext(); ) {
             String word = words.next();

@@ -117,10 +117,11 @@ public final class Mq {
         if (words.stream().anyMatch(word -> word.contains("\ufffd"))) {
             throw ExitException.usageError(
                     "an argument cannot be decoded in the current locale; set LC_ALL=C.UTF-8, or pass it"
-                    + " on standard input");
+                            + " on standard input");
         }
         try {
-            ParseResult parsed = CommandTree.of(new CliInvocation(shell), shell, words).parseArgs(words.toArray(String[]::new));
+            ParseResult parsed =
+                    CommandTree.of(new CliInvocation(shell), shell, words).parseArgs(words.toArray(String[]::new));
             List<CommandLine> path = parsed.asCommandLineList();
             CommandSpec command = path.get(path.size() - 1).getCommandSpec();
             UsageErrors.check(command);

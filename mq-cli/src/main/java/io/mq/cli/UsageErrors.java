@@ -23,8 +23,7 @@ final class UsageErrors {
     private static final String SERVER = "use --server with a node's HTTP address";
     private static final String PEEK = "'mq message search TOPIC' shows messages without consuming them";
 
-    private static final String REPLICAS =
-            "replication is configured for the whole cluster, not per topic";
+    private static final String REPLICAS = "replication is configured for the whole cluster, not per topic";
     private static final String BARE_NAME = "the group is an argument, as in 'mq group describe billing'";
     private static final String ACKS = "use --queue to create a group whose workers acknowledge messages individually";
     private static final String SUBJECTS = "topics have no subjects; a group selects messages with --filter";
@@ -50,7 +49,9 @@ final class UsageErrors {
             Map.entry("--password", "other users can see command lines, so use MQ_PASSWORD or --password-file"),
             Map.entry("--subjects", SUBJECTS),
             Map.entry("subjects", SUBJECTS),
-            Map.entry("exchanges", "messages go to topics (see 'mq topic list'), and groups select messages with --filter"),
+            Map.entry(
+                    "exchanges",
+                    "messages go to topics (see 'mq topic list'), and groups select messages with --filter"),
             Map.entry("--replicas", REPLICAS),
             Map.entry("--replication-factor", REPLICAS),
             Map.entry("--storage", "all topics are stored on disk, so omit this option"),
@@ -81,18 +82,24 @@ final class UsageErrors {
             Map.entry("view", PEEK),
             Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
             Map.entry("get", PEEK),
-            Map.entry("rmm", "individual messages cannot be deleted from a topic; 'mq group skip' drops a message"
-                    + " from a queue group"),
+            Map.entry(
+                    "rmm",
+                    "individual messages cannot be deleted from a topic; 'mq group skip' drops a message"
+                            + " from a queue group"),
             Map.entry("copy", "'mq consume FROM --exit --json | mq publish TO --json' copies messages"),
-            Map.entry("export", "'mq backup save TOPIC FILE' saves a topic, and 'mq dead-letters export' exports dead letters"),
-            Map.entry("request", "request-reply is not built in; publish to one topic, and consume the reply from another"),
+            Map.entry(
+                    "export",
+                    "'mq backup save TOPIC FILE' saves a topic, and 'mq dead-letters export' exports dead letters"),
+            Map.entry(
+                    "request",
+                    "request-reply is not built in; publish to one topic, and consume the reply from another"),
             Map.entry("connections", "'mq group describe GROUP' shows the connected consumers"),
             Map.entry("nodes", "'mq cluster describe' shows the nodes"),
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' consumes the next message"),
             Map.entry(
                     "purge",
                     "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' deletes the"
-                    + " messages"));
+                            + " messages"));
 
     private UsageErrors() {}
 
@@ -139,8 +146,8 @@ final class UsageErrors {
         if (word.startsWith("-")) {
             // Do not echo the option's value, because it may be a secret.
             String option = word.replaceFirst("(?s)=.*", "");
-            String advice =
-                    OTHER_TOOL_HINTS.getOrDefault(option, Spelling.advice(option, CommandTree.longOptions(command), help(command)));
+            String advice = OTHER_TOOL_HINTS.getOrDefault(
+                    option, Spelling.advice(option, CommandTree.longOptions(command), help(command)));
             return "'%s' has no option %s; %s"
                     .formatted(
                             command.qualifiedName(),

@@ -15,11 +15,13 @@ class HelpPageTest {
 
     private static Stream<CommandSpec> commands() {
         Shell shell = Shell.ofProcess();
-        return withAllBelow(CommandTree.of(new CliInvocation(shell), shell, List.of()).getCommandSpec());
+        return withAllBelow(
+                CommandTree.of(new CliInvocation(shell), shell, List.of()).getCommandSpec());
     }
 
     private static Stream<CommandSpec> withAllBelow(CommandSpec command) {
-        return Stream.concat(Stream.of(command), CommandTree.below(command).stream().flatMap(HelpPageTest::withAllBelow));
+        return Stream.concat(
+                Stream.of(command), CommandTree.below(command).stream().flatMap(HelpPageTest::withAllBelow));
     }
 
     @Test

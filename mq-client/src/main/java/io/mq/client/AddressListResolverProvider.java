@@ -1,14 +1,13 @@
 package io.mq.client;
 
-import io.mq.client.internal.connection.AddressOrder;
-import io.mq.client.internal.connection.ServerAddress;
-
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.mq.client.internal.connection.AddressOrder;
+import io.mq.client.internal.connection.ServerAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -2,7 +2,6 @@ package io.mq.client;
 
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
-
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;

@@ -1,10 +1,9 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Errors;
-
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.client.internal.support.Errors;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Iterator;

@@ -15,7 +15,6 @@ import io.mq.client.internal.consumer.ReadyPartitions;
 import io.mq.client.internal.consumer.ReceiveBuffer;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Waiting;
-
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
@@ -317,7 +316,9 @@ public final class Consumer implements AutoCloseable {
     /** Resumes delivery from a paused partition, starting with the first message that was not delivered. */
     public void resume(TopicPartition partition) {
         if (assignments.setPaused(partition, false)) {
-            connection.loop().execute(() -> session.fillHoles("refetching the messages that were dropped while paused"));
+            connection
+                    .loop()
+                    .execute(() -> session.fillHoles("refetching the messages that were dropped while paused"));
         }
         session.makeRoomBeside(partition);
     }

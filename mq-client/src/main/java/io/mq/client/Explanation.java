@@ -3,7 +3,6 @@ package io.mq.client;
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.ProtoEnums;
 import io.mq.client.internal.support.Times;
-
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,6 @@
 package io.mq.client;
 
 import io.mq.client.internal.support.Times;
-
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.GroupMember;
 import io.mq.proto.GroupPartition;

@@ -1,7 +1,6 @@
 package io.mq.client;
 
 import io.mq.client.internal.support.Times;
-
 import java.time.Instant;
 
 /** A message that is leased to a {@link QueueWorker} for one delivery attempt. Thread-safe. */

@@ -1,9 +1,8 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Arguments;
-
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.client.internal.support.Arguments;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,8 +1,7 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Fields;
-
 import com.google.protobuf.ByteString;
+import io.mq.client.internal.support.Fields;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

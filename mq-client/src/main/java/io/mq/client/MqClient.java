@@ -1,5 +1,11 @@
 package io.mq.client;
 
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.mq.client.internal.connection.AddressOrder;
 import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.client.internal.connection.Callbacks;
@@ -11,13 +17,6 @@ import io.mq.client.internal.connection.Routes;
 import io.mq.client.internal.connection.ServerAddress;
 import io.mq.client.internal.connection.TlsFiles;
 import io.mq.client.internal.support.Errors;
-
-import io.grpc.CallCredentials;
-import io.grpc.CallOptions;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package io.mq.client;
 
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Partitioner;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.producer.BufferBudget;
 import io.mq.client.internal.producer.BuilderPool;
@@ -11,11 +15,6 @@ import io.mq.client.internal.producer.ShardPipelines;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.client.internal.support.Waiting;
-
-import io.mq.batch.BatchBuilder;
-import io.mq.batch.Partitioner;
-import io.mq.batch.Record;
-import io.mq.batch.RecordBatch;
 import io.mq.proto.PublishRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +71,8 @@ public final class Producer implements AutoCloseable {
         this.config = config;
         this.budget = budget;
         this.pipelines = pipelines;
-        this.keyless = new KeylessPartitioner(budget::taken, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
+        this.keyless =
+                new KeylessPartitioner(budget::taken, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }
@@ -81,7 +81,8 @@ public final class Producer implements AutoCloseable {
     static Producer open(ProducerConfig config, Connection connection, Runnable onClose) {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
-        ShardPipelines pipelines = new ShardPipelines(config, id, connection, budget, new BuilderPool(config.compression()));
+        ShardPipelines pipelines =
+                new ShardPipelines(config, id, connection, budget, new BuilderPool(config.compression()));
         Producer producer = new Producer(config, budget, pipelines, new ScheduledSends(config, connection), onClose);
         try {
             Waiting.on(pipelines.start(), connection.deadline().multipliedBy(2), "open the first stream");

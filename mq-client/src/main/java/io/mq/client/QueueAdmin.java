@@ -1,11 +1,10 @@
 package io.mq.client;
 
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
-
-import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;

@@ -1,7 +1,6 @@
 package io.mq.client;
 
 import io.mq.client.internal.support.Times;
-
 import java.time.Duration;
 
 /**

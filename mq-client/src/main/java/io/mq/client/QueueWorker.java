@@ -3,7 +3,6 @@ package io.mq.client;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Waiting;
 import io.mq.client.internal.worker.WorkerSession;
-
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,6 @@ package io.mq.client;
 
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.Times;
-
 import java.time.Instant;
 import java.util.Optional;
 

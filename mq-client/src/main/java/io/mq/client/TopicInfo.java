@@ -1,7 +1,6 @@
 package io.mq.client;
 
 import io.mq.client.internal.support.Times;
-
 import io.mq.proto.PartitionDescription;
 import io.mq.proto.TopicDescription;
 import java.time.Instant;

@@ -1,12 +1,11 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Times;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.mq.client.internal.support.Times;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;
 import io.mq.proto.CommitOffsetRequest;

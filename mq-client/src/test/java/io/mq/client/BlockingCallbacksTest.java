@@ -1,9 +1,8 @@
 package io.mq.client;
 
-import io.mq.client.internal.connection.Callbacks;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.client.internal.connection.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.mq.client;
 
-import io.mq.client.internal.connection.AuthCredentials;
-
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

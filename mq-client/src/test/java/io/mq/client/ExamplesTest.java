@@ -1,12 +1,11 @@
 package io.mq.client;
 
-import io.mq.client.internal.connection.AuthCredentials;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.TlsServerCredentials;
 import io.mq.batch.Compression;
+import io.mq.client.internal.connection.AuthCredentials;
 import io.netty.handler.ssl.util.SelfSignedCertificate;
 import java.time.Duration;
 import java.util.List;

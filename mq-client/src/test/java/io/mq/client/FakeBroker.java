@@ -1,7 +1,5 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Reasons;
-
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -11,6 +9,7 @@ import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.client.internal.support.Reasons;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamRequest;

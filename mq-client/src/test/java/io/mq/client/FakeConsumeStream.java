@@ -1,12 +1,11 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Times;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.batch.RecordBatch;
+import io.mq.client.internal.support.Times;
 import io.mq.proto.Assigned;
 import io.mq.proto.Batches;
 import io.mq.proto.Committed;

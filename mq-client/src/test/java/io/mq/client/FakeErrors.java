@@ -1,13 +1,12 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Times;
-
 import com.google.protobuf.Any;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.mq.client.internal.support.Times;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,9 +1,8 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Times;
-
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.mq.client.internal.support.Times;
 import io.mq.proto.AdminServiceGrpc.AdminServiceImplBase;
 import io.mq.proto.Leader;
 import io.mq.proto.ShardLeader;

@@ -1,7 +1,5 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Reasons;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -10,6 +8,7 @@ import io.mq.batch.BatchParser;
 import io.mq.batch.ProtoInput;
 import io.mq.batch.RecordBatch;
 import io.mq.client.FakeBroker.OpeningOutcome;
+import io.mq.client.internal.support.Reasons;
 import io.mq.proto.Duplicate;
 import io.mq.proto.Durability;
 import io.mq.proto.Failed;

@@ -1,7 +1,5 @@
 package io.mq.client;
 
-import io.mq.client.internal.support.Reasons;
-
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -12,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status.Code;
 import io.mq.batch.Compression;
 import io.mq.client.FakeBroker.OpeningOutcome;
+import io.mq.client.internal.support.Reasons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.mq.client;
 
-import io.mq.client.internal.producer.ShardPipelines;
-
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.client.internal.producer.ShardPipelines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -54,7 +54,8 @@ class ArchitectureTest {
     static final ArchRule commandKnowsMessages = mayDependOn("command", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule encryptionKnowsKeysAndWhereTheyComeFrom = mayDependOn("encryption", "config", "message", "file", "error");
+    static final ArchRule encryptionKnowsKeysAndWhereTheyComeFrom =
+            mayDependOn("encryption", "config", "message", "file", "error");
 
     @ArchTest
     static final ArchRule journalKnowsCommands = mayDependOn("journal", "command", "file", "error");
@@ -89,7 +90,8 @@ class ArchitectureTest {
             mayDependOn("search", "delivery", "state", "filter", "storage", "message", "error");
 
     @ArchTest
-    static final ArchRule overviewKnowsStatisticsAndNoDisk = mayDependOn("overview", "queue", "cluster", "message", "error");
+    static final ArchRule overviewKnowsStatisticsAndNoDisk =
+            mayDependOn("overview", "queue", "cluster", "message", "error");
 
     @ArchTest
     static final ArchRule clusterKnowsErrors = mayDependOn("cluster", "error");

@@ -1,5 +1,19 @@
 package io.mq.grpc;
 
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.ChannelzService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.mq.core.broker.Broker;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.memory.MemoryBudget;
+import io.mq.core.memory.Share;
+import io.mq.core.session.Credentials;
+import io.mq.core.session.Sessions;
+import io.mq.core.tls.NodeTls;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ClientConnections;
 import io.mq.grpc.auth.MethodPermissions;
@@ -28,21 +42,6 @@ import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.transport.GrpcConfig;
 import io.mq.grpc.transport.TlsDetection;
 import io.mq.grpc.wire.RequestParsing;
-
-import io.grpc.Server;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.ChannelzService;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.mq.core.broker.Broker;
-import io.mq.core.error.StartupException;
-import io.mq.core.error.StartupFailure;
-import io.mq.core.memory.MemoryBudget;
-import io.mq.core.memory.Share;
-import io.mq.core.session.Credentials;
-import io.mq.core.session.Sessions;
-import io.mq.core.tls.NodeTls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
@@ -133,7 +132,8 @@ public final class GrpcServer implements Closeable {
         AuthInterceptor calls = new AuthInterceptor(sessions, needs, loops);
         Forwarding forwarding = new Forwarding(broker, calls, loops, tls.dialing());
         ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
-        GroupCoordinators coordinators = new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
+        GroupCoordinators coordinators =
+                new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
         BatchCalls batches = new BatchCalls(broker, calls, coordinators, responses, loops, consumeConfig);
         AdminService admin = new AdminService(
                 broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), calls);
@@ -142,7 +142,8 @@ public final class GrpcServer implements Closeable {
         OpenCalls open = new OpenCalls(memory.account(Share.CONNECTIONS));
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops);
         LargeSendBudget sendBudget = new LargeSendBudget(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
-        OutboundFlowInterceptor outboundFlows = new OutboundFlowInterceptor(sendBudget, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
+        OutboundFlowInterceptor outboundFlows =
+                new OutboundFlowInterceptor(sendBudget, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(calls, responses)

@@ -1,13 +1,12 @@
 package io.mq.grpc;
 
-import io.mq.grpc.transport.GrpcConfig;
-
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupReport;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
+import io.mq.grpc.transport.GrpcConfig;
 import io.netty.util.NetUtil;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;

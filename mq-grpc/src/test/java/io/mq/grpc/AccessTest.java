@@ -1,8 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.auth.AuthInterceptor;
-import io.mq.grpc.auth.ConnectionLoginThrottle;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,13 +23,15 @@ import io.grpc.stub.MetadataUtils;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.auth.ConnectionLoginThrottle;
 import io.mq.proto.AddAccessRuleRequest;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.AlterConsumerGroupRequest;
@@ -424,7 +423,8 @@ class AccessTest {
     @Tag("slow")
     void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
         put(new io.mq.core.access.Quota(
-                        Subject.user("stranger"), Map.of(QuotaLimit.PUBLISH_BYTES, 100_000L, QuotaLimit.CONSUME_BYTES, 100_000L))
+                        Subject.user("stranger"),
+                        Map.of(QuotaLimit.PUBLISH_BYTES, 100_000L, QuotaLimit.CONSUME_BYTES, 100_000L))
                 .toEntry());
         put(new AccessRule(true, Subject.user("stranger"), Permission.parse("all topic:orders")).toEntry());
         MessageQueueServiceBlockingStub queue = server.queue().withInterceptors(signedIn("stranger"));

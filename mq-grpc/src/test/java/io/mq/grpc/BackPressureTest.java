@@ -60,7 +60,8 @@ class BackPressureTest {
     void subscriberThatReadsLaterGetsEverythingInOrder() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 500, MESSAGE_BYTES);
-        SubscribeClient tail = SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
+        SubscribeClient tail =
+                SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
         awaitNothingMoreIsSent();
 
         tail.take(500);
@@ -89,7 +90,8 @@ class BackPressureTest {
         var unused = server.queue()
                 .publish(Requests.message("t", new byte[1_000_000]).build());
 
-        SubscribeClient tail = SubscribeClient.reading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
+        SubscribeClient tail =
+                SubscribeClient.reading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.reader("t"));
 
         assertThat(tail.await(1).get(0).getPayload().size()).isEqualTo(1_000_000);
     }

@@ -92,7 +92,8 @@ class CompressedRequestsTest {
         consumption.init(ConsumeInit.newBuilder().addTopics("t").build());
         consumption.credit(100, 1 << 30);
         assertThat(consumption.nextPayloads(5)).isEqualTo(all);
-        assertThat(SubscribeClient.reading(calls, Requests.reader("t")).awaitTexts(5)).isEqualTo(all);
+        assertThat(SubscribeClient.reading(calls, Requests.reader("t")).awaitTexts(5))
+                .isEqualTo(all);
     }
 
     private ManagedChannel compressing(ServerFixture server, String name, Function<OutputStream, OutputStream> codec) {

@@ -110,7 +110,8 @@ class ConnectionLimitsTest {
         }
         await().until(() -> server.broker().status().subscriptions() == CALLS_MAX);
 
-        SubscribeClient waiting = SubscribeClient.reading(server.calls().withDeadlineAfter(300, TimeUnit.MILLISECONDS), Requests.reader("t"));
+        SubscribeClient waiting = SubscribeClient.reading(
+                server.calls().withDeadlineAfter(300, TimeUnit.MILLISECONDS), Requests.reader("t"));
 
         assertThat(waiting.awaitEnd().getStatus().getCode()).isEqualTo(Code.DEADLINE_EXCEEDED);
         assertThat(ServerFixture.queue(server.newChannel())

@@ -1,8 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.forward.Forwarding;
-import io.mq.grpc.wire.Times;
-
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +15,8 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.error.Reason;
+import io.mq.grpc.forward.Forwarding;
+import io.mq.grpc.wire.Times;
 import io.mq.proto.AckMode;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.ConsumeInit;
@@ -231,8 +230,10 @@ class ForwardingTest {
         List<SubscribeClient> deaf = new ArrayList<>();
         List<ConsumeClient> deafConsumers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            deaf.add(SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(front.newChannel()), Requests.reader("t")));
-            ConsumeClient consumer = ConsumeClient.openWithoutReading(MessageQueueServiceGrpc.newStub(front.newChannel()));
+            deaf.add(SubscribeClient.notReading(
+                    MessageQueueServiceGrpc.newStub(front.newChannel()), Requests.reader("t")));
+            ConsumeClient consumer =
+                    ConsumeClient.openWithoutReading(MessageQueueServiceGrpc.newStub(front.newChannel()));
             consumer.init(fromEarliest());
             consumer.credit(1_000, 1L << 40);
             deafConsumers.add(consumer);
@@ -350,7 +351,9 @@ class ForwardingTest {
             await().until(leader.disk()::isHanging);
             proxy.close();
 
-            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "outcome of the call is unknown");
+            assertThatCall(call::get)
+                    .hasReason(Reason.OUTCOME_UNKNOWN)
+                    .hasText("'n1'", "outcome of the call is unknown");
         }
     }
 

@@ -138,7 +138,8 @@ class GroupSharingTest {
         server.createTopic("t", 1);
         publishTo(0, "m0", "m1");
         ManagedChannel connection = server.newChannel();
-        SubscribeClient lost = SubscribeClient.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
+        SubscribeClient lost =
+                SubscribeClient.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
         lost.await(2);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
         SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));

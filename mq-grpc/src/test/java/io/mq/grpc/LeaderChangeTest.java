@@ -176,7 +176,9 @@ class LeaderChangeTest {
 
             leadership.nobodyLeads();
 
-            assertThatCall(call::get).hasReason(Reason.OUTCOME_UNKNOWN).hasText("'n1'", "outcome of the call is unknown");
+            assertThatCall(call::get)
+                    .hasReason(Reason.OUTCOME_UNKNOWN)
+                    .hasText("'n1'", "outcome of the call is unknown");
             assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasText("outcome of the call is unknown");
         }
     }

@@ -1,8 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.transport.GrpcConfig;
-import io.mq.grpc.transport.ListenAddresses;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +9,8 @@ import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.tls.NodeTls;
+import io.mq.grpc.transport.GrpcConfig;
+import io.mq.grpc.transport.ListenAddresses;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;

@@ -1,12 +1,11 @@
 package io.mq.grpc;
 
-import io.mq.grpc.wire.RecordMessages;
-import io.mq.grpc.wire.Times;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.mq.batch.RecordCodec;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.Times;
 import io.mq.proto.Message;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PublishBatchRequest;

@@ -1,9 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.flow.OpenCalls;
-import io.mq.grpc.transport.ConnectionLimit;
-import io.mq.grpc.wire.RequestElements;
-
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +9,9 @@ import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import io.mq.grpc.flow.OpenCalls;
+import io.mq.grpc.transport.ConnectionLimit;
+import io.mq.grpc.wire.RequestElements;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;

@@ -141,7 +141,8 @@ class PingStreamTest {
 
         List<Integer> numbers() {
             return responses.stream()
-                    .map(response -> response.getPayload().asReadOnlyByteBuffer().getInt(0))
+                    .map(response ->
+                            response.getPayload().asReadOnlyByteBuffer().getInt(0))
                     .toList();
         }
 

@@ -60,7 +60,8 @@ final class ProducedBatches {
 
     /** Returns a batch that falsely declares ZSTD compression. Only decompressing it reveals the error. */
     static RecordBatch notCompressed() {
-        return withChecksum(3, 2, ByteString.copyFromUtf8("this is not ZSTD"), 100).build();
+        return withChecksum(3, 2, ByteString.copyFromUtf8("this is not ZSTD"), 100)
+                .build();
     }
 
     /** Returns a batch from an idempotent producer. */

@@ -1,8 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.publish.InFlightFrameLimit;
-import io.mq.grpc.publish.PublishStream;
-
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
+import io.mq.grpc.publish.InFlightFrameLimit;
+import io.mq.grpc.publish.PublishStream;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.Durability;
 import io.mq.proto.FrameResult;

@@ -1,7 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.wire.Times;
-
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.mq.core.error.Reason;
+import io.mq.grpc.wire.Times;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.ConsumeInit;

@@ -1,7 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.transport.GrpcConfig;
-
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mq.core.broker.Broker;
@@ -23,6 +21,7 @@ import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
+import io.mq.grpc.transport.GrpcConfig;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceFutureStub;

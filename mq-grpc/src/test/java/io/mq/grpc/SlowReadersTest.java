@@ -69,7 +69,8 @@ class SlowReadersTest {
     void readersGetEverythingBesideManyThatStopped() throws Exception {
         stopped(6);
         SubscribeClient reader = SubscribeClient.reading(client(), Requests.reader("t"));
-        SubscribeClient member = SubscribeClient.reading(client(), Requests.member("t", "g", "waits-for-longer-than-members-may-stall"));
+        SubscribeClient member =
+                SubscribeClient.reading(client(), Requests.member("t", "g", "waits-for-longer-than-members-may-stall"));
         ConsumeClient consumer = ConsumeClient.open(client());
         consumer.init(ConsumeInit.newBuilder().addTopics("t").build());
         consumer.credit(MESSAGES, Long.MAX_VALUE);

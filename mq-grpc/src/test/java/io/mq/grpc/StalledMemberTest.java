@@ -32,8 +32,8 @@ class StalledMemberTest {
     void stalledMemberIsEndedAndItsPartitionsGoToOthersFromTheCommittedOffset() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
-        SubscribeClient stalled =
-                SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
+        SubscribeClient stalled = SubscribeClient.notReading(
+                MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
         await().until(() -> server.broker().status().subscriptions() == 1);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 5));
         SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
@@ -52,7 +52,8 @@ class StalledMemberTest {
     void memberThatIsSlowButTakesMessagesStays() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
-        SubscribeClient slow = SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "slow"));
+        SubscribeClient slow = SubscribeClient.notReading(
+                MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "slow"));
 
         for (int taken = 1; taken <= 60; taken++) {
             slow.take(1);
@@ -69,7 +70,8 @@ class StalledMemberTest {
         server.createTopic("t", 1);
         server.publish("t", "only");
         SubscribeClient reading = server.subscribe(Requests.member("t", "g", "reading"));
-        SubscribeClient notReading = SubscribeClient.notReading(server.calls(), Requests.member("t", "h", "not-reading"));
+        SubscribeClient notReading =
+                SubscribeClient.notReading(server.calls(), Requests.member("t", "h", "not-reading"));
         await().until(() -> server.broker().status().subscriptions() == 2);
 
         await().during(Duration.ofMillis(1500))

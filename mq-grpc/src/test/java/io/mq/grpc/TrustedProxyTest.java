@@ -1,7 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.auth.AuthInterceptor;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.stub.MetadataUtils;
+import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.PingRequest;
 import java.util.Base64;

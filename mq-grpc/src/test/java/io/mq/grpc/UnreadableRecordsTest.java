@@ -86,7 +86,8 @@ class UnreadableRecordsTest {
 
     private static RecordBatch batch(ByteString... records) {
         ByteString region = region(records);
-        return ProducedBatches.withChecksum(records.length, 0, region, region.size()).build();
+        return ProducedBatches.withChecksum(records.length, 0, region, region.size())
+                .build();
     }
 
     private static RecordBatch compressed(ByteString... records) {

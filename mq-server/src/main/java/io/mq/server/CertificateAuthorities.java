@@ -212,7 +212,8 @@ final class CertificateAuthorities implements Closeable {
                     pem("CERTIFICATE", authority.getEncoded()),
                     certificate.getNotAfter().toInstant());
         } catch (GeneralSecurityException e) {
-            throw new IOException("the certificate authorities in %s cannot sign: %s".formatted(folder, e.getMessage()), e);
+            throw new IOException(
+                    "the certificate authorities in %s cannot sign: %s".formatted(folder, e.getMessage()), e);
         }
     }
 

@@ -22,7 +22,8 @@ final class Keytool {
         if (!Files.isExecutable(keytool)) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL,
-                    "%s is missing, and is needed to create certificates; run this command with a full JDK or JRE".formatted(keytool));
+                    "%s is missing, and is needed to create certificates; run this command with a full JDK or JRE"
+                            .formatted(keytool));
         }
         List<Process> processes = new ArrayList<>();
         for (List<String> arguments : runs) {

@@ -49,9 +49,8 @@ final class SecureCommand implements Callable<Integer> {
     @Option(
             names = "--host",
             paramLabel = "NAME",
-            description =
-                    "An additional host name or IP address at which clients and other nodes reach the"
-                            + " node. Repeatable. This machine's own names and addresses are always included.")
+            description = "An additional host name or IP address at which clients and other nodes reach the"
+                    + " node. Repeatable. This machine's own names and addresses are always included.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(

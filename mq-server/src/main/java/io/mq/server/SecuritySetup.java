@@ -61,8 +61,10 @@ final class SecuritySetup {
         Files.createDirectories(dataDirectory.getParent());
         // Take the lock second, because locking creates the data directory if it is missing.
         try (CertificateAuthorities authorities = authorityFolders.existing().isPresent()
-                        ? CertificateAuthorities.open(authorityFolders.existing().get())
-                        : CertificateAuthorities.create(authorityFolders.created().orElse(usualAuthorityFolder()));
+                        ? CertificateAuthorities.open(
+                                authorityFolders.existing().get())
+                        : CertificateAuthorities.create(
+                                authorityFolders.created().orElse(usualAuthorityFolder()));
                 Closeable lock = lock()) {
             SecureReport report = new SecureReport(
                     "%s is secured: from its next start, the node uses TLS and requires authentication."
@@ -134,7 +136,9 @@ final class SecuritySetup {
         try (CertificateAuthorities authorities = open(authorityFolders)) {
             Signed signed = authorities.signClient(user, PrivateFiles.createFolder(beside));
             PrivateFiles.write(file, signed.identity());
-            return new SecureReport("Anyone who has this file can authenticate as %s to the nodes that trust this certificate authority.".formatted(user))
+            return new SecureReport(
+                            "Anyone who has this file can authenticate as %s to the nodes that trust this certificate authority."
+                                    .formatted(user))
                     .user(user)
                     .certificate(file)
                     .end(signed.end());
@@ -173,7 +177,10 @@ final class SecuritySetup {
     }
 
     private SecureReport addCertificates(
-            SecureReport report, HostNames hosts, Map<Purpose, Signed> certificates, CertificateAuthorities authorities) {
+            SecureReport report,
+            HostNames hosts,
+            Map<Purpose, Signed> certificates,
+            CertificateAuthorities authorities) {
         report.ca(folder.ca())
                 .hosts(hosts)
                 .end(certificates.get(Purpose.CLIENTS).end());

@@ -146,7 +146,9 @@ class DiskFullIT {
             try {
                 full.awaitReady();
             } catch (IOException notReady) {
-                assertThat(full.awaitExit(RecordingCall.SOON)).as(notReady.getMessage()).contains(DISK_FULL);
+                assertThat(full.awaitExit(RecordingCall.SOON))
+                        .as(notReady.getMessage())
+                        .contains(DISK_FULL);
                 return;
             }
             // This is long enough for several checkpoints and retention runs on the full disk.

@@ -27,8 +27,7 @@ final class KeptPromises {
                     .forEach(broken::add);
         }
         assertThat(broken)
-                .as(
-                        "incompatibilities with the released version; see CONTRIBUTING.md, What was released keeps working")
+                .as("incompatibilities with the released version; see CONTRIBUTING.md, What was released keeps working")
                 .isEmpty();
     }
 }

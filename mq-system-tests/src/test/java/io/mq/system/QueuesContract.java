@@ -76,7 +76,8 @@ abstract class QueuesContract extends ConsumersContract {
 
     private Map<String, String> headersOfOnlyDeadLetter() {
         // A dead letter is written a moment after its message counts as dead.
-        List<Message> deadLetters = soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
+        List<Message> deadLetters =
+                soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
         assertThat(deadLetters).hasSize(1);
         return deadLetters.get(0).getHeadersMap();
     }
@@ -150,7 +151,9 @@ abstract class QueuesContract extends ConsumersContract {
             }
         }
 
-        assertThat(queue.statistics()).returns(6L, QueueFigures::getAcknowledged).returns(1L, QueueFigures::getBlocked);
+        assertThat(queue.statistics())
+                .returns(6L, QueueFigures::getAcknowledged)
+                .returns(1L, QueueFigures::getBlocked);
         assertThat(queue.explain(0).getAttempts()).isEqualTo(3);
     }
 

@@ -1,7 +1,7 @@
 package io.mq.system;
 
-import static io.mq.system.SharedServer.MESSAGE_BYTES_MAX;
 import static io.mq.system.RecordingCall.soon;
+import static io.mq.system.SharedServer.MESSAGE_BYTES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.client.ConsumedMessage;

@@ -147,8 +147,7 @@ class SecureIT {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void assertEveryCallIsAuthorized(ServerProcess server, Login administrator)
-            throws Exception {
+    private static void assertEveryCallIsAuthorized(ServerProcess server, Login administrator) throws Exception {
         change(server, administrator, "POST", "access/users", "{'name':'stranger','password':'right'}");
         String stranger = basic("stranger", "right");
         String admin = basic(

@@ -4,6 +4,7 @@ import io.mq.web.forward.ForwardedResource;
 import io.mq.web.forward.ForwardingFilter;
 import io.mq.web.representation.AccessText;
 import io.mq.web.representation.ClusterTable;
+import io.mq.web.request.BasePaths;
 import io.mq.web.resource.AccessResource;
 import io.mq.web.resource.CaughtUpFilter;
 import io.mq.web.resource.ClusterResource;
@@ -17,8 +18,6 @@ import io.mq.web.resource.QueueResource;
 import io.mq.web.resource.SearchResource;
 import io.mq.web.resource.TailResource;
 import io.mq.web.resource.TopicsResource;
-
-import io.mq.web.request.BasePaths;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
 import java.util.Map;

@@ -1,5 +1,9 @@
 package io.mq.web;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.config.Configuration;
+import io.mq.core.tls.NodeTls;
+import io.mq.core.tls.ServerTls;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.grizzly.HttpMXBean;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
@@ -7,11 +11,6 @@ import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.SendBufferProbe;
 import io.mq.web.grizzly.ShutdownHttpHandler;
 import io.mq.web.grizzly.TlsFilter;
-
-import io.mq.core.broker.Broker;
-import io.mq.core.config.Configuration;
-import io.mq.core.tls.NodeTls;
-import io.mq.core.tls.ServerTls;
 import io.mq.web.transport.ExchangeFilter;
 import jakarta.inject.Inject;
 import jakarta.servlet.ServletContextEvent;
@@ -64,9 +63,15 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     @Override
     public void contextInitialized(ServletContextEvent event) {
         exchanges = ExchangeFilter.putInto(
-                (Transport) askListener("getTransport"), broker.memory(), configuration, authenticator::authenticateEarly);
+                (Transport) askListener("getTransport"),
+                broker.memory(),
+                configuration,
+                authenticator::authenticateEarly);
         probes = new HttpServerProbe[] {
-            new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe(), exchanges.adoptingOlderConnections()
+            new MalformedPathProbe(),
+            new IgnoredUpgradeProbe(),
+            new SendBufferProbe(),
+            exchanges.adoptingOlderConnections()
         };
         filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         tls.server().ifPresent(HttpServerListener::secure);

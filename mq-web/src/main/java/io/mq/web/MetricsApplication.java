@@ -1,8 +1,7 @@
 package io.mq.web;
 
-import io.mq.web.resource.MetricsResource;
-
 import io.mq.web.request.BasePaths;
+import io.mq.web.resource.MetricsResource;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.mq.web;
 
 import io.mq.web.problem.Problem;
-
 import io.mq.web.request.Field;
 import io.mq.web.request.OriginAttribute;
 import jakarta.json.bind.Jsonb;
@@ -67,7 +66,8 @@ public class OpenApiPage extends HttpServlet {
         boolean isJsonWanted =
                 format == null ? accept != null && accept.contains("json") : format.equalsIgnoreCase("json");
         String prefix = OriginAttribute.get(request).prefix();
-        byte[] document = isJsonWanted ? withPrefix(prefix, JSON, "\"url\":\"%s\"") : withPrefix(prefix, YAML, "- url: %s\n");
+        byte[] document =
+                isJsonWanted ? withPrefix(prefix, JSON, "\"url\":\"%s\"") : withPrefix(prefix, YAML, "- url: %s\n");
         response.setContentType(isJsonWanted ? "application/json" : "text/plain");
         response.setContentLength(document.length);
         response.getOutputStream().write(document);

@@ -1,12 +1,11 @@
 package io.mq.web;
 
 import io.mq.web.problem.ProblemMappers;
-import io.mq.web.response.ResponseLimit;
-
-import io.mq.web.request.UndeclaredInputFilter;
 import io.mq.web.request.JsonBody;
 import io.mq.web.request.Parameters;
 import io.mq.web.request.RequestHead;
+import io.mq.web.request.UndeclaredInputFilter;
+import io.mq.web.response.ResponseLimit;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;

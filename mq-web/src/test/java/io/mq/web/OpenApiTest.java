@@ -1,12 +1,11 @@
 package io.mq.web;
 
-import io.mq.web.forward.ForwardedResource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.web.request.UndeclaredInputFilter;
+import io.mq.web.forward.ForwardedResource;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
+import io.mq.web.request.UndeclaredInputFilter;
 import io.mq.web.request.Within;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.DefaultValue;

@@ -165,9 +165,18 @@ public abstract class RequestsContract {
                         "config.retention"),
                 row("PATCH", TOPIC, "{\"config\":{\"messageBytes\":3}}", 400, "config.messageBytesMax"),
                 row("PATCH", TOPIC, "{\"name\":\"u\"}", 400, "name is not known"),
-                row("PUT", OFFSETS, "{\"topic\":\"t\",\"offset\":1,\"meta\":\"x\"}", 400, "the closest match is metadata"),
+                row(
+                        "PUT",
+                        OFFSETS,
+                        "{\"topic\":\"t\",\"offset\":1,\"meta\":\"x\"}",
+                        400,
+                        "the closest match is metadata"),
                 row("PUT", "/api/v1/cluster/shards/0/leader", "{\"node\":\"n\"}", 400, "the closest match is nodeId"),
-                post(SEEK, "{\"topic\":\"t\",\"to\":\"earliest\",\"dry-run\":true}", 400, "the closest match is dryRun"));
+                post(
+                        SEEK,
+                        "{\"topic\":\"t\",\"to\":\"earliest\",\"dry-run\":true}",
+                        400,
+                        "the closest match is dryRun"));
     }
 
     @TestFactory
@@ -320,8 +329,16 @@ public abstract class RequestsContract {
                         "yesterday",
                         "2026-01-31T12:00:00Z"),
                 post(SEEK, "{\"topic\":\"t\",\"time\":1798000000}", 400, "time must be text such as", "a number"),
-                post(SEEK, "{\"topic\":\"t\",\"time\":\"+1000000000-12-31T23:59:59Z\"}", 400, "is not a timestamp such as"),
-                post(SEEK, "{\"topic\":\"t\",\"time\":\"-1000000000-01-01T00:00:00Z\"}", 400, "is not a timestamp such as"),
+                post(
+                        SEEK,
+                        "{\"topic\":\"t\",\"time\":\"+1000000000-12-31T23:59:59Z\"}",
+                        400,
+                        "is not a timestamp such as"),
+                post(
+                        SEEK,
+                        "{\"topic\":\"t\",\"time\":\"-1000000000-01-01T00:00:00Z\"}",
+                        400,
+                        "is not a timestamp such as"),
                 post(SEEK, "{\"to\":\"earliest\"}", 400, "topic is missing"));
     }
 
@@ -362,7 +379,11 @@ public abstract class RequestsContract {
                 refused.as(StandardCharsets.ISO_8859_1, "application/json"),
                 refused.as(StandardCharsets.ISO_8859_1, "application/json; charset=utf-8"),
                 post(MESSAGES, message, 400, "charset", "latin-99").with(JSON + ";charset=latin-99"),
-                post(MESSAGES, "{\"encoding\":\"utf8\",\"payload\":\"\\ud800\"}", 400, "payload has an unpaired surrogate"),
+                post(
+                        MESSAGES,
+                        "{\"encoding\":\"utf8\",\"payload\":\"\\ud800\"}",
+                        400,
+                        "payload has an unpaired surrogate"),
                 post(
                         MESSAGES,
                         "{\"payload\":\"SGk=\",\"headers\":{\"a\":\"\\udc00\"}}",
@@ -484,7 +505,8 @@ public abstract class RequestsContract {
                 get("/api/v1/application.wadl", 404, "/api/v1/application.wadl"),
                 get("/api/v1/forwarded", 404, "NOT_FOUND"),
                 row("CONNECT", TOPIC, "", 501, "CONNECT"),
-                get("/api/v1/topics", 406, "NOT_ACCEPTABLE", "omit the Accept header").with("Accept: image/png"));
+                get("/api/v1/topics", 406, "NOT_ACCEPTABLE", "omit the Accept header")
+                        .with("Accept: image/png"));
     }
 
     @ParameterizedTest

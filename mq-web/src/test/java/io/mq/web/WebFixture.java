@@ -1,13 +1,5 @@
 package io.mq.web;
 
-import io.mq.web.filter.FrontFilter;
-import io.mq.web.filter.HttpAuthenticator;
-import io.mq.web.forward.HttpForwarderBean;
-import io.mq.web.grizzly.IgnoredUpgradeProbe;
-import io.mq.web.grizzly.MalformedPathProbe;
-import io.mq.web.grizzly.SendBufferProbe;
-import io.mq.web.resource.Responder;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.Broker;
@@ -26,6 +18,13 @@ import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.filter.FrontFilter;
+import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.forward.HttpForwarderBean;
+import io.mq.web.grizzly.IgnoredUpgradeProbe;
+import io.mq.web.grizzly.MalformedPathProbe;
+import io.mq.web.grizzly.SendBufferProbe;
+import io.mq.web.resource.Responder;
 import io.mq.web.transport.ExchangeFilter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import jakarta.inject.Inject;
@@ -152,7 +151,8 @@ public final class WebFixture implements AutoCloseable {
                 .getWebServerConfig()
                 .addProbes(new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe());
         server.start();
-        exchanges = ExchangeFilter.putInto(listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly);
+        exchanges = ExchangeFilter.putInto(
+                listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly);
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */

@@ -66,7 +66,8 @@ public final class FiltersCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Object> compare(PrefilledTopic backlog, Selection selection) throws IOException, InterruptedException {
+    private Map<String, Object> compare(PrefilledTopic backlog, Selection selection)
+            throws IOException, InterruptedException {
         Side filtered = new Side(selection.filter(), () -> backlog.deliver(1, selection));
         Side unfiltered = new Side("no filter", () -> backlog.deliver(1));
         return new Comparison(filtered, unfiltered, output.progress(System.out))

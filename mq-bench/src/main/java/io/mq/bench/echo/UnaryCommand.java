@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "unary",
         description = "Compare unary publishes, each fsynced before its response, with an echo call (Ping)"
-                    + " of the same size.",
+                + " of the same size.",
         sortOptions = false)
 public final class UnaryCommand extends EchoCommand {
 

@@ -27,8 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clusters",
         description = {
-            "Compare a three-node cluster with a single-shard baseline cluster, which may run"
-                    + " another version.",
+            "Compare a three-node cluster with a single-shard baseline cluster, which may run" + " another version.",
             "Measures publish and delivery throughput at 1 KiB, latency at 200 messages/s,"
                     + " memory, and the delay after kill -9 of a leader."
         },

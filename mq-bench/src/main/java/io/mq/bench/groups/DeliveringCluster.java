@@ -37,7 +37,8 @@ final class DeliveringCluster implements Closeable {
     /** Each node's counters at the end of the warm-up. Empty until then. */
     private List<Work> before = List.of();
 
-    private final PrefilledTopic backlog = new PrefilledTopic(ProducerConfig.builder(TOPIC).build(), this::client);
+    private final PrefilledTopic backlog =
+            new PrefilledTopic(ProducerConfig.builder(TOPIC).build(), this::client);
     private boolean isWarm;
 
     /** The messages and bytes that a node has delivered, and its total CPU time for all activity. */

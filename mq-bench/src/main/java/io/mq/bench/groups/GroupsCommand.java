@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "groups",
         description = {
-            "Compare delivery to many consumer groups in multi-shard and single-shard clusters of"
-                    + " three nodes.",
+            "Compare delivery to many consumer groups in multi-shard and single-shard clusters of" + " three nodes.",
             "Each group reads all stored messages. Also reports the load on each node."
         },
         sortOptions = false)

@@ -29,9 +29,8 @@ import picocli.CommandLine.Option;
 /** Measures how long many consumer groups take to rebalance after a node is killed. */
 @Command(
         name = "members",
-        description =
-                "Measure how long many consumer groups take to regain all members and assign all"
-                    + " partitions after kill -9 of one of three nodes.",
+        description = "Measure how long many consumer groups take to regain all members and assign all"
+                + " partitions after kill -9 of one of three nodes.",
         sortOptions = false)
 public final class MembersCommand implements Callable<Integer> {
 
@@ -125,7 +124,8 @@ public final class MembersCommand implements Callable<Integer> {
                 .collect(Collectors.toCollection(ArrayDeque::new));
         while (!unsettled.isEmpty()) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new TimeoutException("%d groups are still rebalancing after %s".formatted(unsettled.size(), TIMEOUT));
+                throw new TimeoutException(
+                        "%d groups are still rebalancing after %s".formatted(unsettled.size(), TIMEOUT));
             }
             Map<String, CompletableFuture<Boolean>> looks = Stream.generate(unsettled::poll)
                     .limit(Math.min(ASKED_AT_ONCE, unsettled.size()))

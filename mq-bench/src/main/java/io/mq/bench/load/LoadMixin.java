@@ -42,7 +42,10 @@ public final class LoadMixin {
             description = "Total messages per second, or 0 for no limit. Default: 0.")
     int rate;
 
-    @Option(names = "--codec", defaultValue = "NONE", description = "Compression codec: NONE, LZ4 or ZSTD. Default: NONE.")
+    @Option(
+            names = "--codec",
+            defaultValue = "NONE",
+            description = "Compression codec: NONE, LZ4 or ZSTD. Default: NONE.")
     Compression codec;
 
     @Option(

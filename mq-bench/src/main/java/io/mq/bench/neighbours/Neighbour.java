@@ -13,13 +13,16 @@ enum Neighbour {
     ENDLESS_CREDIT(
             "endless-credit", "100 consumers a second that give more credit than can be counted", EndlessCredit::new),
     RESETS("resets", "1,000 calls a second that are opened and reset", Resets::new),
-    DEAF_PRODUCERS("deaf-producers", "10 producers that send what they may and read no answer", NonReadingProducers::new),
-    DEAF_CONSUMERS("deaf-consumers", "100 consumers with credit for everything that read nothing", NonReadingConsumers::new),
+    DEAF_PRODUCERS(
+            "deaf-producers", "10 producers that send what they may and read no answer", NonReadingProducers::new),
+    DEAF_CONSUMERS(
+            "deaf-consumers", "100 consumers with credit for everything that read nothing", NonReadingConsumers::new),
     /** Only meaningful against a server that requires authentication. */
     WRONG_PASSWORDS("wrong-passwords", "100,000 calls a minute, each with another wrong password", WrongPasswords::new);
 
     private final String label;
     private final String what;
+
     @SuppressWarnings("ImmutableEnumChecker") // The connectors are stateless constructor references.
     private final Function<Endpoint, BadNeighbour> connector;
 

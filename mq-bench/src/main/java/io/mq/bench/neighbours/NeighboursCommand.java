@@ -24,8 +24,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "neighbours",
         description = "Measure how misbehaving clients (noisy neighbours) affect delivery latency. One"
-                    + " producer and one subscriber run at a fixed rate, first alone and then with each"
-                    + " neighbour.",
+                + " producer and one subscriber run at a fixed rate, first alone and then with each"
+                + " neighbour.",
         sortOptions = false)
 public final class NeighboursCommand implements Callable<Integer> {
 

@@ -22,7 +22,9 @@ final class Resets extends PacedNeighbour {
 
     @Override
     void act() {
-        StreamObserver<PublishStreamRequest> stream = calls.publishStream(new IgnoringObserver<PublishStreamResponse>());
-        ((ClientCallStreamObserver<PublishStreamRequest>) stream).cancel("cancelled deliberately by the benchmark", null);
+        StreamObserver<PublishStreamRequest> stream =
+                calls.publishStream(new IgnoringObserver<PublishStreamResponse>());
+        ((ClientCallStreamObserver<PublishStreamRequest>) stream)
+                .cancel("cancelled deliberately by the benchmark", null);
     }
 }

@@ -38,8 +38,7 @@ public final class PeersCommand extends SideBySideCommand {
             split = ",",
             paramLabel = "WORKLOAD",
             converter = ToWorkload.class,
-            description =
-                    "Workloads to run: publish-100B, publish-1KiB, consume-100B, consume-1KiB,"
+            description = "Workloads to run: publish-100B, publish-1KiB, consume-100B, consume-1KiB,"
                     + " unary-publish, e2e-1000, e2e-500. Default: all except e2e-500; with --cluster:"
                     + " publish-100B, publish-1KiB, e2e-500.")
     private List<Workload> workloads = List.of();

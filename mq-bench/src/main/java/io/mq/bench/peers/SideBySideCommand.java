@@ -28,8 +28,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
 
     @Option(
             names = "--cluster",
-            description =
-                    "Run three local nodes of each broker with three replicas. A message is acknowledged"
+            description = "Run three local nodes of each broker with three replicas. A message is acknowledged"
                     + " when at least two nodes have it.")
     private boolean isCluster;
 

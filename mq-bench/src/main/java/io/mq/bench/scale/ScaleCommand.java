@@ -28,8 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scale",
         description = {
-            "Measure one producer's maximum throughput with many partitions and with many idle"
-                    + " subscriptions.",
+            "Measure one producer's maximum throughput with many partitions and with many idle" + " subscriptions.",
             "The baselines have one partition and one subscription. Partitions are measured with"
                     + " keyless and with round-robin messages.",
             "Also reports the memory per idle subscription."

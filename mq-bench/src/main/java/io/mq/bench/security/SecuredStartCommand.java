@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "secured-start",
         description = "Compare the startup time and memory of a secured and an unsecured node, and measure"
-                    + " the TLS handshake rate and certificate reload time.",
+                + " the TLS handshake rate and certificate reload time.",
         sortOptions = false)
 public final class SecuredStartCommand implements Callable<Integer> {
 

@@ -16,10 +16,7 @@ public final class LoginOptions {
     private static final String PASSWORD_FILE = "--password-file";
     private static final String TOKEN_FILE = "--token-file";
 
-    @Option(
-            names = CA,
-            paramLabel = "FILE",
-            description = "Use TLS, and trust the CA certificates in this PEM file.")
+    @Option(names = CA, paramLabel = "FILE", description = "Use TLS, and trust the CA certificates in this PEM file.")
     private Path authorities;
 
     @Option(names = USER, paramLabel = "NAME", description = "The user to authenticate as. Requires TLS.")
@@ -28,7 +25,10 @@ public final class LoginOptions {
     @Option(names = PASSWORD_FILE, paramLabel = "FILE", description = "A file with the password of " + USER + ".")
     private Path passwordFile;
 
-    @Option(names = TOKEN_FILE, paramLabel = "FILE", description = "Authenticate with the token in this file instead of a user and password.")
+    @Option(
+            names = TOKEN_FILE,
+            paramLabel = "FILE",
+            description = "Authenticate with the token in this file instead of a user and password.")
     private Path tokenFile;
 
     /** @throws IOException if the combination of options is invalid */

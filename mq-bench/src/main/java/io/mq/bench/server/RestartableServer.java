@@ -40,7 +40,8 @@ public final class RestartableServer implements Closeable {
     public static RestartableServer start(Optional<Path> jar) throws IOException {
         Path directory = Files.createTempDirectory("mq-bench");
         ServerOptions options = ServerOptions.in(directory).asShipped();
-        RestartableServer server = new RestartableServer(jar.map(options::withJar).orElse(options));
+        RestartableServer server =
+                new RestartableServer(jar.map(options::withJar).orElse(options));
         server.cleanup.<Closeable>own(() -> () -> Directories.delete(directory));
         server.launch();
         return server;

@@ -25,7 +25,9 @@ final class ServerAddress {
                     CONNECT_MILLIS);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException(
-                    "--server %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051".formatted(address), e);
+                    "--server %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051"
+                            .formatted(address),
+                    e);
         } catch (IOException e) {
             throw new IOException(
                     "cannot connect to %s: %s; start the server, or omit --server to use a temporary one"

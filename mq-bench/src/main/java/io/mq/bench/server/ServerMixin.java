@@ -55,7 +55,8 @@ public final class ServerMixin {
         Login given = login.login();
         if (address == null) {
             if (!given.equals(Login.NONE)) {
-                throw new IOException("--ca, --user and --token-file apply only to a running server; specify it with --server");
+                throw new IOException(
+                        "--ca, --user and --token-file apply only to a running server; specify it with --server");
             }
             return start(isSecured, Map.of());
         }

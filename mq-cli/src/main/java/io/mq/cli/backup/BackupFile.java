@@ -97,7 +97,8 @@ public final class BackupFile {
                     .filter(first -> first.has(MARK))
                     .orElseThrow(() -> ExitException.failed(path + " was not created by 'mq backup save'"));
             if (head.number(MARK) != FORMAT) {
-                throw ExitException.failed(path + " was created by a newer version of mq; restore it with that version");
+                throw ExitException.failed(
+                        path + " was created by a newer version of mq; restore it with that version");
             }
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
                 CliMessage message = json(line)

@@ -69,7 +69,8 @@ public final class Backups {
                 || !rest.create(
                         Route.of("topics"), Json.of("name", name).with("partitions", head.number("partitions")))) {
             throw ExitException.failed(
-                    "topic '%s' already exists; specify another name after the file, or delete the topic first".formatted(name));
+                    "topic '%s' already exists; specify another name after the file, or delete the topic first"
+                            .formatted(name));
         }
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");

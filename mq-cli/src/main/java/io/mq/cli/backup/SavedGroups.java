@@ -97,7 +97,9 @@ final class SavedGroups {
                 rest.send(
                         "POST",
                         Route.of("groups", bookmark.group, "seek"),
-                        new PartitionAndOffset(partition, bookmark.restoredOffset).toJson().with("topic", topic));
+                        new PartitionAndOffset(partition, bookmark.restoredOffset)
+                                .toJson()
+                                .with("topic", topic));
             }
         });
     }

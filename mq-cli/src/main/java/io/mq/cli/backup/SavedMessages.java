@@ -1,8 +1,8 @@
 package io.mq.cli.backup;
 
+import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.LogReader;
 import io.mq.cli.message.ReadSpec;
-import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.Sink;
 import io.mq.cli.node.CorruptReadException;
 import io.mq.cli.node.CorruptReadException.Offsets;

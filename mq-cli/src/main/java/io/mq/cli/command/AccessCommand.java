@@ -12,10 +12,10 @@ import picocli.CommandLine.Parameters;
         name = "access",
         description = "Manage access rules, tokens and quotas, and view the audit log.",
         footer = "A rule allows or denies operations on a resource for a subject. The subject is a"
-                    + " user (alice) or a role (role:intern). The operations are publish, consume,"
-                    + " describe, create, alter, delete, seek, administer and all. The resource is"
-                    + " topic:NAME, group:NAME or cluster. NAME may end with the wildcard *, and %%u in"
-                    + " NAME stands for the caller's user name.")
+                + " user (alice) or a role (role:intern). The operations are publish, consume,"
+                + " describe, create, alter, delete, seek, administer and all. The resource is"
+                + " topic:NAME, group:NAME or cluster. NAME may end with the wildcard *, and %%u in"
+                + " NAME stands for the caller's user name.")
 public record AccessCommand(CliInvocation call) {
 
     private static final String ROLE = "role:";
@@ -66,7 +66,9 @@ public record AccessCommand(CliInvocation call) {
         addRule("allow", subject, operations, resource);
     }
 
-    @Command(name = "deny", description = "Add a rule that denies operations for a user or role. Deny rules override allow rules.")
+    @Command(
+            name = "deny",
+            description = "Add a rule that denies operations for a user or role. Deny rules override allow rules.")
     void deny(
             @Parameters(paramLabel = "SUBJECT") String subject,
             @Parameters(paramLabel = "OPERATIONS") String operations,
@@ -125,9 +127,15 @@ public record AccessCommand(CliInvocation call) {
             description = "Set the quota of a user, or of each user with a role. An omitted option means no limit.")
     void setQuota(
             @Parameters(paramLabel = "SUBJECT") String subject,
-            @Option(names = "--publish-bytes", paramLabel = "N", description = "Maximum bytes published per second, per node.")
+            @Option(
+                            names = "--publish-bytes",
+                            paramLabel = "N",
+                            description = "Maximum bytes published per second, per node.")
                     Long publishBytes,
-            @Option(names = "--consume-bytes", paramLabel = "N", description = "Maximum bytes consumed per second, per node.")
+            @Option(
+                            names = "--consume-bytes",
+                            paramLabel = "N",
+                            description = "Maximum bytes consumed per second, per node.")
                     Long consumeBytes,
             @Option(
                             names = "--publish-messages",
@@ -169,15 +177,22 @@ public record AccessCommand(CliInvocation call) {
     @Command(name = "create-token", description = "Create a token for an application. The token is shown only once.")
     void createToken(
             @Parameters(paramLabel = "LABEL") String label,
-            @Option(names = "--owner", paramLabel = "USER", description = "The token's owner. Default: the current user.")
+            @Option(
+                            names = "--owner",
+                            paramLabel = "USER",
+                            description = "The token's owner. Default: the current user.")
                     String owner,
-            @Option(names = "--expires-in", paramLabel = "DURATION", description = "The token's lifetime, such as 90d. Default: no expiry.")
+            @Option(
+                            names = "--expires-in",
+                            paramLabel = "DURATION",
+                            description = "The token's lifetime, such as 90d. Default: no expiry.")
                     String lifetime,
             @Option(
                             names = "--only",
                             paramLabel = "PERMISSION",
-                            description = "Restrict the token to a permission, such as 'publish topic:orders'. Repeatable."
-                    + " Default: all permissions of the owner.")
+                            description =
+                                    "Restrict the token to a permission, such as 'publish topic:orders'. Repeatable."
+                                            + " Default: all permissions of the owner.")
                     List<String> limits) {
         Json token = Json.of("label", label)
                 .with("owner", owner)
@@ -192,7 +207,9 @@ public record AccessCommand(CliInvocation call) {
         call.relay("DELETE", Route.of("access", "tokens", id), null);
     }
 
-    @Command(name = "audit", description = "List this node's recent audit events: changes, denied requests and authentication failures.")
+    @Command(
+            name = "audit",
+            description = "List this node's recent audit events: changes, denied requests and authentication failures.")
     void audit(
             @Option(
                             names = "--limit",
@@ -200,7 +217,10 @@ public record AccessCommand(CliInvocation call) {
                             defaultValue = "0",
                             description = "Maximum number of events, up to 1000. Default: 100.")
                     int limit,
-            @Option(names = "--outcome", paramLabel = "done|refused|failed", description = "Show only events with this outcome.")
+            @Option(
+                            names = "--outcome",
+                            paramLabel = "done|refused|failed",
+                            description = "Show only events with this outcome.")
                     String outcome) {
         call.relay("GET", Route.of("access", "audit").with("limit", limit).with("outcome", outcome), null);
     }

@@ -30,7 +30,8 @@ public record BackupCommand(CliInvocation call) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             // Saving renames a new file to this path, which would replace even a device or a symbolic link.
             OptionValues.require(
-                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS), path + " is not a regular file; specify another path");
+                    Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS),
+                    path + " is not a regular file; specify another path");
             if (!call.skipsConfirmation()) {
                 throw ExitException.failed(path + " already exists; use --force to overwrite it");
             }
@@ -56,9 +57,13 @@ public record BackupCommand(CliInvocation call) {
     @Command(name = "restore", description = "Restore a backup into a new topic.")
     void restore(
             @Parameters(paramLabel = "FILE") Path path,
-            @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the new topic. Default: the original name.")
+            @Parameters(
+                            paramLabel = "NAME",
+                            arity = "0..1",
+                            description = "The name of the new topic. Default: the original name.")
                     String name,
-            @Option(names = "--groups", description = "Also restore the consumer groups and their positions.") boolean withGroups) {
+            @Option(names = "--groups", description = "Also restore the consumer groups and their positions.")
+                    boolean withGroups) {
         Json head = file(path).check();
         String topic = name == null ? head.text("topic") : name;
         backups().restore(file(path), head, topic, withGroups);

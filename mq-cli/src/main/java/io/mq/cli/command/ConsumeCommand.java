@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
         aliases = {"sub", "subscribe"},
         description = "Print a topic's messages, or run a command for each message.",
         footer = "The --exec command receives the payload on standard input, or the whole message with"
-                    + " --json. Its environment has MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP,"
-                    + " MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, exit status 0"
-                    + " acknowledges the message, 65 dead-letters it, and any other status causes a"
-                    + " redelivery. Without a queue group, mq exits at the first failure.")
+                + " --json. Its environment has MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP,"
+                + " MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, exit status 0"
+                + " acknowledges the message, 65 dead-letters it, and any other status causes a"
+                + " redelivery. Without a queue group, mq exits at the first failure.")
 public final class ConsumeCommand implements Runnable {
 
     /** The upper limit of {@code --concurrency}. Each running command needs a thread and a process. */
@@ -160,9 +160,13 @@ public final class ConsumeCommand implements Runnable {
                 member.isEmpty() || partition == null,
                 "--partition cannot be used with a group, because the group assigns the partitions");
         OptionValues.require(count > 0, "--count must be at least 1");
-        OptionValues.require(concurrency > 0 && concurrency <= CONCURRENCY_MAX, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
-        OptionValues.require(command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
-        OptionValues.require(command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
+        OptionValues.require(
+                concurrency > 0 && concurrency <= CONCURRENCY_MAX,
+                "--concurrency must be between 1 and " + CONCURRENCY_MAX);
+        OptionValues.require(
+                command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
+        OptionValues.require(
+                command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
         return new ReadSpec(
                 topic,
                 member,

@@ -27,8 +27,10 @@ public record ContextCommand(CliInvocation call) {
                             names = {"--use", "--select"},
                             description = "Also make it the current context.")
                     boolean isToUse) {
-        OptionValues.require(name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"), "a context name must start with a letter or digit, and may contain only letters,"
-                    + " digits and _ . @ -");
+        OptionValues.require(
+                name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"),
+                "a context name must start with a letter or digit, and may contain only letters,"
+                        + " digits and _ . @ -");
         ContextStore store = store();
         Target target = call.target()
                 .amend(Optional.of(name).filter(store.names()::contains).map(store::get));
@@ -65,7 +67,8 @@ public record ContextCommand(CliInvocation call) {
         call.done(row(store, name), "The current context is '" + name + "'.");
         Stream.of("MQ_SERVER", "MQ_CONTEXT")
                 .filter(variable -> call.shell().variable(variable).isPresent())
-                .forEach(variable -> call.shell().note(variable + " is set in this shell and overrides the current context."));
+                .forEach(variable ->
+                        call.shell().note(variable + " is set in this shell and overrides the current context."));
     }
 
     @Command(name = "unset", aliases = "unselect", description = "Unset the current context.")

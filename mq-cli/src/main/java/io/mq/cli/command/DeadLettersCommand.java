@@ -3,8 +3,8 @@ package io.mq.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.cli.command.OptionValues.Header;
-import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -35,7 +35,10 @@ public record DeadLettersCommand(CliInvocation call) {
 
     static final class Match {
 
-        @Option(names = "--state", paramLabel = "dead|parked|delayed|blocked|leased", description = "Select messages in this state. Default: dead.")
+        @Option(
+                names = "--state",
+                paramLabel = "dead|parked|delayed|blocked|leased",
+                description = "Select messages in this state. Default: dead.")
         private String state;
 
         @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
@@ -86,13 +89,18 @@ public record DeadLettersCommand(CliInvocation call) {
                             "messages",
                             places == null
                                     ? null
-                                    : places.stream().map(PartitionAndOffset::toJson).toList())
+                                    : places.stream()
+                                            .map(PartitionAndOffset::toJson)
+                                            .toList())
                     .with("cause", cause)
                     .with("reason", reason);
         }
     }
 
-    @Command(name = "list", aliases = "ls", description = "List a group's dead letters, or the groups that have dead letters.")
+    @Command(
+            name = "list",
+            aliases = "ls",
+            description = "List a group's dead letters, or the groups that have dead letters.")
     void list(
             @Parameters(paramLabel = "GROUP", arity = "0..1") String group,
             @Parameters(paramLabel = "TOPIC", arity = "0..1") String givenTopic,
@@ -122,7 +130,11 @@ public record DeadLettersCommand(CliInvocation call) {
         List<Json> rows = new ArrayList<>();
         Route messages = match.messagesOf(Route.of("topics", topic, "groups", group));
         boolean hasMore = call.rest()
-                .forEach(messages, "messages", count, deadLetter -> rows.add(explained(topic, deadLetter, call.isJson())));
+                .forEach(
+                        messages,
+                        "messages",
+                        count,
+                        deadLetter -> rows.add(explained(topic, deadLetter, call.isJson())));
         call.list(
                 "messages",
                 rows,
@@ -193,7 +205,9 @@ public record DeadLettersCommand(CliInvocation call) {
                 .with("payload", payload == null ? null : Base64.getEncoder().encodeToString(payload.getBytes(UTF_8)));
         Json edited = call.rest()
                 .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
-        call.done(explained(queue.topic(), edited, true), "Changed message " + place + "; use 'mq dead-letters redrive' to deliver it.");
+        call.done(
+                explained(queue.topic(), edited, true),
+                "Changed message " + place + "; use 'mq dead-letters redrive' to deliver it.");
     }
 
     @Command(
@@ -213,7 +227,8 @@ public record DeadLettersCommand(CliInvocation call) {
                             paramLabel = "show|stop|resume|cancel",
                             description = "Show or control an existing redrive.")
                     String action,
-            @Option(names = "--no-wait", description = "Return immediately while the redrive continues on the node.") boolean isDetached) {
+            @Option(names = "--no-wait", description = "Return immediately while the redrive continues on the node.")
+                    boolean isDetached) {
         Json order = choice.toJson().with("perSecond", perSecond).with("action", action);
         Route route = queue.route(call).below("redrive");
         Json begun = call.rest().send("POST", route, order);
@@ -250,7 +265,8 @@ public record DeadLettersCommand(CliInvocation call) {
                             defaultValue = "dead",
                             description = "Select messages in this state. Default: dead.")
                     String state) {
-        OptionValues.require(choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
+        OptionValues.require(
+                choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
         Route route = queue.route(call);
         Json order = choice.toJson().with("state", state);
         long count = call.rest()

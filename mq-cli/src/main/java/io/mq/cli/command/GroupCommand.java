@@ -24,7 +24,7 @@ public record GroupCommand(CliInvocation call) {
         @Option(
                 names = "--queue",
                 description = "Make it a queue group, which leases and acknowledges messages individually. It"
-                    + " cannot be converted back to a log group.")
+                        + " cannot be converted back to a log group.")
         private boolean isQueue;
 
         @Option(
@@ -40,7 +40,10 @@ public record GroupCommand(CliInvocation call) {
                 description = "Deliver only messages that match this selector. Use '' for no filter.")
         private String filter;
 
-        @Option(names = "--lease", paramLabel = "DURATION", description = "How long a worker holds a message unless it renews the lease.")
+        @Option(
+                names = "--lease",
+                paramLabel = "DURATION",
+                description = "How long a worker holds a message unless it renews the lease.")
         private String lease;
 
         @Option(
@@ -68,10 +71,13 @@ public record GroupCommand(CliInvocation call) {
                 names = "--brake-percent",
                 paramLabel = "N",
                 description = "Circuit breaker threshold: pause a partition when more than N of its last 100 keys"
-                    + " have failed permanently.")
+                        + " have failed permanently.")
         private Integer brakePercent;
 
-        @Option(names = "--prefetch", paramLabel = "N", description = "Maximum unsettled messages per gRPC Subscribe stream.")
+        @Option(
+                names = "--prefetch",
+                paramLabel = "N",
+                description = "Maximum unsettled messages per gRPC Subscribe stream.")
         private Integer prefetch;
 
         /** Returns whether any queue-only setting is given. The node creates a queue group in that case. */
@@ -109,7 +115,8 @@ public record GroupCommand(CliInvocation call) {
 
         Json toJson() {
             return Json.of(
-                    "messages", places.stream().distinct().map(PartitionAndOffset::toJson).toList());
+                    "messages",
+                    places.stream().distinct().map(PartitionAndOffset::toJson).toList());
         }
     }
 
@@ -119,14 +126,19 @@ public record GroupCommand(CliInvocation call) {
             description = "List groups with their lag and its trend.")
     void list(
             @Mixin ListOptions options,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = "Show only groups that read this topic.") String topic,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = "Show only groups that read this topic.")
+                    String topic,
             @Option(
                             names = "--state",
                             paramLabel = "active|waiting|stuck|idle",
                             description = "Show only groups in this state.")
                     String state,
-            @Option(names = "--kind", paramLabel = "log|queue", description = "Show only groups of this kind.") String kind,
-            @Option(names = "--min-lag", paramLabel = "N", description = "Show only groups with a lag of at least N messages.")
+            @Option(names = "--kind", paramLabel = "log|queue", description = "Show only groups of this kind.")
+                    String kind,
+            @Option(
+                            names = "--min-lag",
+                            paramLabel = "N",
+                            description = "Show only groups with a lag of at least N messages.")
                     Long lagMin) {
         OptionValues.require(kind == null || kind.matches("(?i)log|queue"), "--kind must be log or queue");
         Route route = options.route("groups")
@@ -238,15 +250,24 @@ public record GroupCommand(CliInvocation call) {
             description = "Reset a group's offsets, to replay or skip messages.")
     void seek(
             @Parameters(paramLabel = "GROUP") String name,
-            @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic to seek in. Default: all topics that the group reads.") String topic,
-            @Option(names = "--to", required = true, paramLabel = "POSITION", description = "The new position: " + Position.FORMS + ".")
+            @Parameters(
+                            paramLabel = "TOPIC",
+                            arity = "0..1",
+                            description = "The topic to seek in. Default: all topics that the group reads.")
+                    String topic,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "POSITION",
+                            description = "The new position: " + Position.FORMS + ".")
                     Position to,
             @Option(
                             names = {"--partition", "-p"},
                             paramLabel = "N",
                             description = "Use only this partition. Default: all partitions.")
                     Integer partition,
-            @Option(names = "--dry-run", description = "Show the new offsets without applying them.") boolean isDryRun) {
+            @Option(names = "--dry-run", description = "Show the new offsets without applying them.")
+                    boolean isDryRun) {
         // Check that the group exists, because the seek would create a new group for a mistyped name.
         call.rest().get(Route.of("groups", name));
         Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
@@ -298,7 +319,10 @@ public record GroupCommand(CliInvocation call) {
         }
     }
 
-    @Command(name = "why", aliases = "explain", description = "Explain why a message is or is not delivered to a group.")
+    @Command(
+            name = "why",
+            aliases = "explain",
+            description = "Explain why a message is or is not delivered to a group.")
     void why(
             @Parameters(paramLabel = "GROUP") String name,
             @Parameters(paramLabel = "TOPIC") String topic,

@@ -14,10 +14,16 @@ final class ListOptions {
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Show only names that start with this prefix.")
     private String prefix;
 
-    @Option(names = "--search", paramLabel = "TEXT", description = "Show only names that contain this text, ignoring case.")
+    @Option(
+            names = "--search",
+            paramLabel = "TEXT",
+            description = "Show only names that contain this text, ignoring case.")
     private String search;
 
-    @Option(names = "--sort", paramLabel = "COLUMN", description = "Sort by a numeric column, such as lag, in descending order.")
+    @Option(
+            names = "--sort",
+            paramLabel = "COLUMN",
+            description = "Sort by a numeric column, such as lag, in descending order.")
     private String sort;
 
     @Option(

@@ -47,7 +47,9 @@ final class MatchOptions {
     private Integer partition;
 
     Route route(String resource) {
-        OptionValues.require(text == null || !topic.matches("-\\d+"), "use -n " + topic.replace("-", "") + " to set the number of messages");
+        OptionValues.require(
+                text == null || !topic.matches("-\\d+"),
+                "use -n " + topic.replace("-", "") + " to set the number of messages");
         Route route = Route.of("topics", topic, resource)
                 .with("text", text)
                 .with("key", key)

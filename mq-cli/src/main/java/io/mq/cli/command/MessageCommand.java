@@ -1,7 +1,7 @@
 package io.mq.cli.command;
 
-import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.Search;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -42,12 +42,24 @@ public record MessageCommand(CliInvocation call) {
             @Option(
                             names = "--since",
                             paramLabel = "TIME",
-                            description = "Start of the time range: a timestamp with a time zone, or an age such as 90m.")
+                            description =
+                                    "Start of the time range: a timestamp with a time zone, or an age such as 90m.")
                     Instant since,
-            @Option(names = "--until", paramLabel = "TIME", description = "End of the time range, in the same format as --since.") Instant until,
-            @Option(names = "--from-offset", paramLabel = "N", description = "The lowest offset to search in each partition.")
+            @Option(
+                            names = "--until",
+                            paramLabel = "TIME",
+                            description = "End of the time range, in the same format as --since.")
+                    Instant until,
+            @Option(
+                            names = "--from-offset",
+                            paramLabel = "N",
+                            description = "The lowest offset to search in each partition.")
                     Long fromOffset,
-            @Option(names = "--to-offset", paramLabel = "N", description = "The highest offset to search in each partition.") Long toOffset,
+            @Option(
+                            names = "--to-offset",
+                            paramLabel = "N",
+                            description = "The highest offset to search in each partition.")
+                    Long toOffset,
             @Option(names = "--oldest", description = "Show the oldest messages first.") boolean isOldestFirst,
             @Option(
                             names = {"--count", "-n"},
@@ -99,7 +111,8 @@ public record MessageCommand(CliInvocation call) {
                             description = "The message's partition. Default: 0.")
                     Integer partition) {
         OptionValues.require(partition == null || given.partition() == 0, "specify the partition only once");
-        CliMessage message = fetch(topic, partition == null ? given : new PartitionAndOffset(partition, given.offset()));
+        CliMessage message =
+                fetch(topic, partition == null ? given : new PartitionAndOffset(partition, given.offset()));
         Output out = call.shell().out();
         if (call.isJson()) {
             out.json(message.toJson());

@@ -10,8 +10,7 @@ final class PrintOptions {
     @Option(
             names = "--format",
             paramLabel = "TEXT",
-            description =
-                    "Output format, with %%s (payload), %%S (payload size), %%k (key), %%h (headers), %%t"
+            description = "Output format, with %%s (payload), %%S (payload size), %%k (key), %%h (headers), %%t"
                     + " (topic), %%p (partition), %%o (offset), %%T (timestamp in ms), \\n, \\t and \\0."
                     + " Default: %%s\\n.")
     private String format;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.cli.command.OptionValues.Header;
 import io.mq.cli.message.Content;
-import io.mq.cli.message.InputMessage;
-import io.mq.cli.message.InputFormat;
-import io.mq.cli.message.InputMessages;
 import io.mq.cli.message.Encoding;
+import io.mq.cli.message.InputFormat;
+import io.mq.cli.message.InputMessage;
+import io.mq.cli.message.InputMessages;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         aliases = {"pub", "produce", "send"},
         description = "Publish messages from an argument, a file or standard input.",
         footer = "With --json, each input line is a JSON object with payload, key and headers, as"
-                    + " printed by 'mq consume --json'.")
+                + " printed by 'mq consume --json'.")
 public final class PublishCommand implements Runnable {
 
     private final CliInvocation call;
@@ -83,16 +83,28 @@ public final class PublishCommand implements Runnable {
             description = "The target partition. Default: chosen by key, or round-robin without a key.")
     private Integer partition;
 
-    @Option(names = "--encoding", paramLabel = "utf8|base64", description = "The encoding of the key and payload in the input. Default: utf8.")
+    @Option(
+            names = "--encoding",
+            paramLabel = "utf8|base64",
+            description = "The encoding of the key and payload in the input. Default: utf8.")
     private Encoding encoding = Encoding.UTF8;
 
-    @Option(names = "--delay", paramLabel = "DURATION", description = "Append the message to the topic after this delay, such as 5m.")
+    @Option(
+            names = "--delay",
+            paramLabel = "DURATION",
+            description = "Append the message to the topic after this delay, such as 5m.")
     private String delay;
 
-    @Option(names = "--deliver-at", paramLabel = "TIME", description = "Append the message to the topic at this time, such as 2026-01-31T12:00:00Z.")
+    @Option(
+            names = "--deliver-at",
+            paramLabel = "TIME",
+            description = "Append the message to the topic at this time, such as 2026-01-31T12:00:00Z.")
     private String deliverAt;
 
-    @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live: how long the message remains deliverable.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "DURATION",
+            description = "Time to live: how long the message remains deliverable.")
     private Duration ttl;
 
     public PublishCommand(CliInvocation call) {
@@ -111,7 +123,9 @@ public final class PublishCommand implements Runnable {
             } else {
                 publishOne(format().parse(text.getBytes(UTF_8)));
                 if (new File(text).isFile()) {
-                    call.shell().hint("The file name was published as the payload; use --file to publish the file's contents.");
+                    call.shell()
+                            .hint(
+                                    "The file name was published as the payload; use --file to publish the file's contents.");
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -146,7 +160,10 @@ public final class PublishCommand implements Runnable {
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();
         if (isTyped) {
-            shell.note(isWhole ? "Type the message; press Ctrl-D to finish." : "Each line is a message; press Ctrl-D to finish.");
+            shell.note(
+                    isWhole
+                            ? "Type the message; press Ctrl-D to finish."
+                            : "Each line is a message; press Ctrl-D to finish.");
         }
         try (ReadableByteChannel in = isInput ? shell.in() : FileChannel.open(file)) {
             shell.stop().closeOnStop(in);

@@ -53,8 +53,9 @@ public final class TailCommand implements Runnable {
             sink.flush();
             if (page.has("unsearched")) {
                 call.shell()
-                        .note("The scan limit was reached with %s not searched; 'mq message search' scans the whole topic."
-                                .formatted(Units.count(page.number("unsearched"), "older message")));
+                        .note(
+                                "The scan limit was reached with %s not searched; 'mq message search' scans the whole topic."
+                                        .formatted(Units.count(page.number("unsearched"), "older message")));
             }
             next = tail.with("cursor", page.text("cursor")).with("wait", "25s");
         } while (!exitsAtEnd);

@@ -41,13 +41,21 @@ public record TopicCommand(CliInvocation call) {
                 description = "Maximum message size.")
         private Size messageBytesMax;
 
-        @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live: how long a message remains deliverable, such as 1h, or forever.")
+        @Option(
+                names = "--ttl",
+                paramLabel = "DURATION",
+                description = "Time to live: how long a message remains deliverable, such as 1h, or forever.")
         private String ttl;
 
-        @Option(names = "--keep-unsettled", description = "Retain messages until queue groups have settled them. Append =false to disable.")
+        @Option(
+                names = "--keep-unsettled",
+                description = "Retain messages until queue groups have settled them. Append =false to disable.")
         private Boolean keepsUnsettled;
 
-        @Option(names = "--validate-compressed", description = "Decompress and validate compressed batches before storing them. Append =false to disable.")
+        @Option(
+                names = "--validate-compressed",
+                description =
+                        "Decompress and validate compressed batches before storing them. Append =false to disable.")
         private Boolean validatesCompressed;
 
         Json toJson() {

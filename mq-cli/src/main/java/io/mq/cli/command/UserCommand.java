@@ -1,7 +1,7 @@
 package io.mq.cli.command;
 
-import io.mq.cli.node.Route;
 import io.mq.cli.node.CredentialOptions;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Shell;
 import java.nio.file.Path;
@@ -35,7 +35,8 @@ public record UserCommand(CliInvocation call) {
                 return CredentialOptions.readSecret("--new-password-file", file);
             }
             Optional<String> first = shell.askSecret("New password");
-            OptionValues.require(first.isPresent(), "cannot prompt for a password without a terminal; use --new-password-file");
+            OptionValues.require(
+                    first.isPresent(), "cannot prompt for a password without a terminal; use --new-password-file");
             OptionValues.require(first.equals(shell.askSecret("Repeat the password")), "the passwords do not match");
             return first.orElseThrow();
         }
@@ -51,10 +52,12 @@ public record UserCommand(CliInvocation call) {
                 split = ",",
                 paramLabel = "ROLE",
                 description = "The user's roles: admin, operator, publisher, consumer, viewer, or a custom role"
-                    + " from your access rules.")
+                        + " from your access rules.")
         private List<String> roles = new ArrayList<>();
 
-        @Option(names = "--without-password", description = "Create a user who authenticates only with a certificate or token.")
+        @Option(
+                names = "--without-password",
+                description = "Create a user who authenticates only with a certificate or token.")
         private boolean isWithoutPassword;
 
         @Mixin

@@ -13,7 +13,8 @@ public record PartitionAndOffset(int partition, long offset) {
         if (!place.matches()) {
             throw new IllegalArgumentException("'%s' is not PARTITION:OFFSET, such as 0:42".formatted(text));
         }
-        return new PartitionAndOffset(place.group(1) == null ? 0 : Integer.parseInt(place.group(1)), Long.parseLong(place.group(2)));
+        return new PartitionAndOffset(
+                place.group(1) == null ? 0 : Integer.parseInt(place.group(1)), Long.parseLong(place.group(2)));
     }
 
     public Json toJson() {

@@ -11,7 +11,8 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
 
     public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());
 
-    public static final String FORMS = "earliest, latest, an offset, a timestamp with a time zone, or an age such as 90m";
+    public static final String FORMS =
+            "earliest, latest, an offset, a timestamp with a time zone, or an age such as 90m";
 
     public static Position parse(String text) {
         if (text.matches("earliest|beginning|oldest|start")) {

@@ -112,7 +112,9 @@ public final class Publisher {
     private String summary() {
         long stored = confirmed.get();
         if (stored == sent) {
-            return sent == 0 ? "nothing was published" : "all messages up to line " + lastLine + " were published, and no later ones";
+            return sent == 0
+                    ? "nothing was published"
+                    : "all messages up to line " + lastLine + " were published, and no later ones";
         }
         return "of the messages up to line %s, published: %s, not published: %s, unknown: %s"
                 .formatted(lastLine, stored, refused, sent - stored - refused.get());

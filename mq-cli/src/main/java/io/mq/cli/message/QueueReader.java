@@ -133,7 +133,8 @@ public final class QueueReader {
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
             shell.note("mq: message %s may be redelivered: %s"
-                    .formatted(new PartitionAndOffset(message.partition(), message.offset()), Grpc.errorMessage(refusal)));
+                    .formatted(
+                            new PartitionAndOffset(message.partition(), message.offset()), Grpc.errorMessage(refusal)));
         } else if (state == DeliveryState.DONE) {
             acknowledged.incrementAndGet();
         }

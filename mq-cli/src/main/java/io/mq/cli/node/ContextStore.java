@@ -38,7 +38,8 @@ public final class ContextStore {
             return new ContextStore(
                     file,
                     Json.parse(Files.readString(file))
-                            .orElseThrow(() -> ExitException.failed(file + " is not valid JSON; fix or delete the file")));
+                            .orElseThrow(
+                                    () -> ExitException.failed(file + " is not valid JSON; fix or delete the file")));
         } catch (IOException e) {
             throw ExitException.failed(file + " cannot be read", e);
         }

@@ -22,7 +22,8 @@ public final class CredentialOptions {
             names = "--user",
             paramLabel = "USER",
             scope = ScopeType.INHERIT,
-            description = "The user to authenticate as. The password comes from " + PASSWORD + ", --password-file or a prompt.")
+            description = "The user to authenticate as. The password comes from " + PASSWORD
+                    + ", --password-file or a prompt.")
     private String user;
 
     @Option(
@@ -51,7 +52,8 @@ public final class CredentialOptions {
             return Optional.of(new Credentials(Optional.empty(), token()));
         }
         if (user != null && (user.isEmpty() || user.contains(":"))) {
-            throw ExitException.usageError("--user must not be empty or contain a colon; pass the password in " + PASSWORD);
+            throw ExitException.usageError(
+                    "--user must not be empty or contain a colon; pass the password in " + PASSWORD);
         }
         return Optional.ofNullable(user).map(name -> new Credentials(Optional.of(name), password(shell)));
     }
@@ -59,7 +61,8 @@ public final class CredentialOptions {
     private String token() {
         String token = readSecret("--token-file", tokenFile).strip();
         if (!token.matches("[!-~]+")) {
-            throw ExitException.usageError("--token-file %s has no token; expected a single token without whitespace".formatted(tokenFile));
+            throw ExitException.usageError(
+                    "--token-file %s has no token; expected a single token without whitespace".formatted(tokenFile));
         }
         return token;
     }

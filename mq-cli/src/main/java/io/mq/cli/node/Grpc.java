@@ -55,7 +55,8 @@ public final class Grpc {
             }
             throw ExitException.failed(
                     e.reason().isEmpty()
-                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address".formatted(address, errorMessage(e))
+                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address"
+                                    .formatted(address, errorMessage(e))
                             : errorMessage(e));
         }
     }

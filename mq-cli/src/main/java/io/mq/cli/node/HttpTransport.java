@@ -61,8 +61,9 @@ final class HttpTransport {
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {
-            throw ExitException.failed("the TLS connection to %s failed: %s; use --ca to specify the CA that signed the node's certificate"
-                    .formatted(server, e.getMessage()));
+            throw ExitException.failed(
+                    "the TLS connection to %s failed: %s; use --ca to specify the CA that signed the node's certificate"
+                            .formatted(server, e.getMessage()));
         } catch (SocketTimeoutException e) {
             throw ExitException.failed("%s did not respond in time%s".formatted(server, doubt));
         } catch (IOException | HttpException e) {
@@ -105,7 +106,8 @@ final class HttpTransport {
             socket.connect(
                     new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
         } catch (IOException e) {
-            throw ExitException.failed(server + " is unreachable; start a node with 'mq server', or specify another address with --server");
+            throw ExitException.failed(server
+                    + " is unreachable; start a node with 'mq server', or specify another address with --server");
         }
         socket.setSoTimeout(answerMillisMax);
         socket.setTcpNoDelay(true);

@@ -64,7 +64,8 @@ public final class RestClient {
 
     /** Sends a request and returns the unparsed response body, which is JSON or a text table. */
     public String verbatim(String method, Route route, Json body, boolean isJson) {
-        return requireSuccess(execute(method, route, body, isJson ? JSON : "text/plain")).body();
+        return requireSuccess(execute(method, route, body, isJson ? JSON : "text/plain"))
+                .body();
     }
 
     /** Fetches all pages of a list and returns their items. */

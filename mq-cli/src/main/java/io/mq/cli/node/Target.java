@@ -23,7 +23,8 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
 
     public Target {
         grpc.filter(text -> !text.matches("[^/]+:\\d+")).ifPresent(text -> {
-            throw ExitException.usageError("--grpc %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051".formatted(text));
+            throw ExitException.usageError(
+                    "--grpc %s is not a valid address; expected HOST:PORT, such as 127.0.0.1:50051".formatted(text));
         });
         if (credentials.isPresent() && !isPrivate(server)) {
             throw ExitException.usageError("passwords and tokens are not sent in plain text; use --server=https://…");
@@ -36,7 +37,8 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
     /** Parses a URL, {@code host:port}, or a plain host name, which gets the default port 8080. */
     static URI address(String text) {
         if (text.contains("@")) {
-            throw ExitException.usageError("the server address must not contain credentials; use --user and MQ_PASSWORD");
+            throw ExitException.usageError(
+                    "the server address must not contain credentials; use --user and MQ_PASSWORD");
         }
         String url = text.contains("://") ? text : "http://" + text + (text.matches("[^:/]+|\\[.*]") ? ":8080" : "");
         try {

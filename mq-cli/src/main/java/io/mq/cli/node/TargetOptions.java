@@ -21,7 +21,8 @@ public final class TargetOptions {
             names = {"--server", "-s", "--url"},
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
-            description = "A node's HTTP address. Default: MQ_SERVER, the context's address, or " + DEFAULT_SERVER + ".")
+            description =
+                    "A node's HTTP address. Default: MQ_SERVER, the context's address, or " + DEFAULT_SERVER + ".")
     private String server;
 
     @Option(

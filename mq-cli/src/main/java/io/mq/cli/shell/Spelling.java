@@ -50,7 +50,8 @@ public final class Spelling {
                     continue;
                 }
                 int wrong = typed.charAt(t - 1) == word.charAt(w - 1) ? 0 : 1;
-                distances[t][w] = Math.min(distances[t - 1][w - 1] + wrong, Math.min(distances[t - 1][w], distances[t][w - 1]) + 1);
+                distances[t][w] = Math.min(
+                        distances[t - 1][w - 1] + wrong, Math.min(distances[t - 1][w], distances[t][w - 1]) + 1);
                 if (t > 1
                         && w > 1
                         && typed.charAt(t - 1) == word.charAt(w - 2)

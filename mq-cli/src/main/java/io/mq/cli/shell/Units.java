@@ -41,7 +41,8 @@ public final class Units {
     public static long parseSize(String text) {
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
-            throw new IllegalArgumentException("'%s' is not a valid size, such as 4096, 512MiB or 10GB".formatted(text));
+            throw new IllegalArgumentException(
+                    "'%s' is not a valid size, such as 4096, 512MiB or 10GB".formatted(text));
         }
         int power = size.group(2) == null ? 0 : 1 + "kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT));
         long unit = (long) Math.pow("b".equalsIgnoreCase(size.group(3)) ? 1000 : 1024, power);
@@ -55,7 +56,8 @@ public final class Units {
     public static Duration parseSpan(String text) {
         Matcher span = SPAN.matcher(text);
         if (!span.matches()) {
-            throw new IllegalArgumentException("'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
+            throw new IllegalArgumentException(
+                    "'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
         }
         ChronoUnit unit = switch (span.group(2)) {
             case "ms" -> ChronoUnit.MILLIS;
@@ -77,7 +79,9 @@ public final class Units {
             return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "'%s' is neither a timestamp with a time zone (2026-01-31T12:00:00Z) nor an age (90m)".formatted(text), e);
+                    "'%s' is neither a timestamp with a time zone (2026-01-31T12:00:00Z) nor an age (90m)"
+                            .formatted(text),
+                    e);
         }
     }
 }

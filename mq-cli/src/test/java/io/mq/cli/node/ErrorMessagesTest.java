@@ -32,7 +32,8 @@ class ErrorMessagesTest extends WithRecordingNode {
     /** Responds with the problem, if one is set. The name lookup for spelling suggestions always succeeds. */
     @Override
     protected void respond(HttpExchange exchange) throws IOException {
-        boolean succeeds = problem.isEmpty() || exchange.getRequestURI().toString().endsWith("?prefix=");
+        boolean succeeds =
+                problem.isEmpty() || exchange.getRequestURI().toString().endsWith("?prefix=");
         status = succeeds ? 200 : 409;
         responder = request -> succeeds ? "{\"topics\": [{\"name\": \"jobs\"}]}" : problem;
         super.respond(exchange);

@@ -78,7 +78,8 @@ class RestClientTest extends WithRecordingNode {
 
     @Test
     void untrustedNodeReceivesNoRequest() {
-        assertThat(describe(secureUrl, "--token-file token").failed(1)).contains("the TLS connection to " + secureUrl, "--ca");
+        assertThat(describe(secureUrl, "--token-file token").failed(1))
+                .contains("the TLS connection to " + secureUrl, "--ca");
         assertThat(requests).isEmpty();
     }
 

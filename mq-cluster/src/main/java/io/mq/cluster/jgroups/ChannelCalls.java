@@ -96,8 +96,8 @@ final class ChannelCalls {
      */
     CompletableFuture<byte[]> call(Address to, byte[] request, Duration timeout) {
         if (request.length > REQUEST_BYTES_MAX) {
-            return CompletableFuture.failedFuture(new IOException(
-                    "a request of %d bytes is too large; the limit is %d".formatted(request.length, REQUEST_BYTES_MAX)));
+            return CompletableFuture.failedFuture(new IOException("a request of %d bytes is too large; the limit is %d"
+                    .formatted(request.length, REQUEST_BYTES_MAX)));
         }
         return call(to, REQUEST, request, timeout);
     }
@@ -112,8 +112,8 @@ final class ChannelCalls {
 
     private CompletableFuture<byte[]> call(Address to, byte kind, byte[] request, Duration timeout) {
         if (pending.size() >= PENDING_MAX) {
-            return CompletableFuture.failedFuture(
-                    new IOException("%d requests are already waiting for responses; retry later".formatted(PENDING_MAX)));
+            return CompletableFuture.failedFuture(new IOException(
+                    "%d requests are already waiting for responses; retry later".formatted(PENDING_MAX)));
         }
         long number = numbers.incrementAndGet();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -126,7 +126,8 @@ final class ChannelCalls {
                 answer.completeExceptionally(gone());
             }
         } catch (Exception e) {
-            answer.completeExceptionally(new IOException("cannot send a request to %s: %s".formatted(to, e.getMessage()), e));
+            answer.completeExceptionally(
+                    new IOException("cannot send a request to %s: %s".formatted(to, e.getMessage()), e));
         }
         return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -153,7 +154,10 @@ final class ChannelCalls {
     /** Handles an incoming message without blocking. Call this for every message on the channel. */
     void received(Message message) {
         if (!(message instanceof BytesMessage) || message.getLength() < HEADER_BYTES) {
-            LOG.log(Level.WARNING, "Ignoring a message from {0} that does not follow the mq protocol", message.getSrc());
+            LOG.log(
+                    Level.WARNING,
+                    "Ignoring a message from {0} that does not follow the mq protocol",
+                    message.getSrc());
             return;
         }
         ByteBuffer framed = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());

@@ -1,11 +1,11 @@
 package io.mq.cluster.jgroups;
 
+import io.mq.cluster.node.ClusterConfig;
 import io.mq.core.config.ClusterSeeds;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.tls.LiveCertificates;
-import io.mq.cluster.node.ClusterConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

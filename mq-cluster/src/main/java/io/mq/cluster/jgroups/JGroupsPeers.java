@@ -1,11 +1,11 @@
 package io.mq.cluster.jgroups;
 
-import io.mq.core.error.StartupException;
-import io.mq.core.error.StartupFailure;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.NodeInfo;
 import io.mq.cluster.node.Peers;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -165,7 +165,10 @@ public final class JGroupsPeers implements Peers {
                 handler.changed();
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "{0} sent node information that this version does not understand; upgrade the older node", member);
+            LOG.log(
+                    Level.WARNING,
+                    "{0} sent node information that this version does not understand; upgrade the older node",
+                    member);
         }
     }
 
@@ -276,7 +279,9 @@ public final class JGroupsPeers implements Peers {
         }
         if (member.equals(channel.getAddress())) {
             return ClusterThreads.call(
-                    answering, () -> handler.answer(request), () -> new IOException("the node has too many pending requests"));
+                    answering,
+                    () -> handler.answer(request),
+                    () -> new IOException("the node has too many pending requests"));
         }
         return calls.call(member, framed(REQUEST, request), timeout);
     }

@@ -41,7 +41,8 @@ final class WireMessages extends MessageFactory {
 
     private static void requireModest(int length) throws IOException {
         if (length > BYTES_MAX) {
-            throw new IOException("a message of %d bytes is not accepted; the limit is %d".formatted(length, BYTES_MAX));
+            throw new IOException(
+                    "a message of %d bytes is not accepted; the limit is %d".formatted(length, BYTES_MAX));
         }
     }
 

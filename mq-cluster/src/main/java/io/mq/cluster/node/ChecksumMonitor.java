@@ -177,7 +177,8 @@ final class ChecksumMonitor {
     private void disputed(ChecksumComparison comparison) {
         if (dispute.isEmpty() && divergedIndex == 0) {
             disputedIndex = comparison.index();
-            dispute = Optional.of(DISPUTED.formatted(shard, comparison.index(), String.join(", ", comparison.differing())));
+            dispute = Optional.of(
+                    DISPUTED.formatted(shard, comparison.index(), String.join(", ", comparison.differing())));
             LOG.log(Level.ERROR, dispute.orElseThrow());
         }
     }

@@ -1,13 +1,13 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.overview.NodeReport;
-import io.mq.cluster.ratis.ShardStatus;
-import io.mq.cluster.thread.ClusterThreads;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.HashMap;
@@ -240,7 +240,10 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                                 .formatted(nodeId, FeatureLevels.NEWEST));
             });
             for (String shard : observed.shards()) {
-                ask(leader(observed, shard).nodeId(), new NodeRequest.RaiseLevel(shard, FeatureLevels.NEWEST), AGREEMENT);
+                ask(
+                        leader(observed, shard).nodeId(),
+                        new NodeRequest.RaiseLevel(shard, FeatureLevels.NEWEST),
+                        AGREEMENT);
             }
             return awaitThat(
                             next -> next.self().reachedLevel() >= FeatureLevels.NEWEST,

@@ -104,11 +104,7 @@ public record ClusterConfig(
             Configuration configuration, Setting<HostAndPort> setting, HostAndPort address) {
         HostAndPort given = configuration.get(setting);
         if (given.port() == 0) {
-            throw bad(
-                    setting,
-                    given,
-                    "has no fixed port",
-                    new HostAndPort(given.host(), usualPort(setting)));
+            throw bad(setting, given, "has no fixed port", new HostAndPort(given.host(), usualPort(setting)));
         }
         if (given.host().isEmpty() || isAny(given.host())) {
             return new HostAndPort(address.host(), given.port());

@@ -1,12 +1,12 @@
 package io.mq.cluster.node;
 
-import io.mq.core.cluster.ClusterStatistics;
-import io.mq.core.storage.DataDirectory;
-import io.mq.core.tls.LiveCertificates;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.storage.DataDirectory;
+import io.mq.core.tls.LiveCertificates;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -117,13 +117,18 @@ final class ClusterMaintenance {
 
     private void noteFitness(boolean isFit) {
         if (self.isFit() != isFit) {
-            LOG.log(Level.INFO, isFit ? "This node is eligible for leadership" : "This node is temporarily ineligible for leadership");
+            LOG.log(
+                    Level.INFO,
+                    isFit
+                            ? "This node is eligible for leadership"
+                            : "This node is temporarily ineligible for leadership");
             announce(self.withFitness(isFit));
         }
     }
 
     private void noteLevel() {
-        int reached = shards.stream().mapToInt(ReplicaMaintenance::featureLevel).min().orElseThrow();
+        int reached =
+                shards.stream().mapToInt(ReplicaMaintenance::featureLevel).min().orElseThrow();
         if (self.reachedLevel() != reached) {
             announce(self.withLevel(reached));
         }

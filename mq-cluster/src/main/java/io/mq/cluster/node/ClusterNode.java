@@ -1,20 +1,5 @@
 package io.mq.cluster.node;
 
-import io.mq.core.broker.BrokerStatus;
-import io.mq.core.broker.NodeMembership;
-import io.mq.core.broker.shard.ShardData;
-import io.mq.core.cluster.ClusterStatistics;
-import io.mq.core.cluster.ClusterOperations;
-import io.mq.core.cluster.KnownLeadership;
-import io.mq.core.cluster.Leadership;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.LogPosition;
-import io.mq.core.error.Deadlines;
-import io.mq.core.error.StartupException;
-import io.mq.core.error.StartupFailure;
-import io.mq.core.journal.RaftLog;
-import io.mq.core.overview.NodeReport;
-import io.mq.core.storage.DataDirectory;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.AdministrationRoute;
 import io.mq.cluster.ratis.DamagedLogException;
@@ -25,6 +10,21 @@ import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.NodeMembership;
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.KnownLeadership;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.error.Deadlines;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.overview.NodeReport;
+import io.mq.core.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -132,7 +132,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
         ShardReplica replica = new ShardReplica(ratis, Integer.toString(shard));
         replicas.add(replica);
-        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
+        ReplicaLinks links =
+                new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
         Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }
@@ -193,7 +194,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
             connected.close();
             throw e;
         }
-        maintenance = new ClusterMaintenance(config, directory, ratis, shardComponents, connected, first, identity, System::nanoTime);
+        maintenance = new ClusterMaintenance(
+                config, directory, ratis, shardComponents, connected, first, identity, System::nanoTime);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -448,7 +450,10 @@ public final class ClusterNode implements NodeMembership, Closeable {
         isClosed = true;
         if (peers != null) {
             LeadershipHandover.run(
-                    shardComponents.stream().filter(components -> components.replica().isHere()).toList(), peers.present());
+                    shardComponents.stream()
+                            .filter(components -> components.replica().isHere())
+                            .toList(),
+                    peers.present());
         }
     }
 

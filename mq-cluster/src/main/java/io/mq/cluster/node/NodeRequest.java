@@ -203,8 +203,7 @@ sealed interface NodeRequest {
             case 12 -> new RaiseLevel(in.readUTF(), in.readInt());
             case 13 -> new AskReport();
             case 14 -> new AskChecksums(in.readUTF());
-            default ->
-                throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
+            default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }
 

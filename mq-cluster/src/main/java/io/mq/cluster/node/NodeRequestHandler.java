@@ -1,9 +1,9 @@
 package io.mq.cluster.node;
 
-import io.mq.core.command.RaiseLevelCommand;
-import io.mq.core.overview.NodeReport;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.overview.NodeReport;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,8 +1,8 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.message.ModifiedUtf8;
-import io.mq.cluster.ratis.ShardStatus;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Node;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterDescription.Shard;
 import io.mq.core.cluster.NodeAddresses;
-import io.mq.cluster.ratis.ShardStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

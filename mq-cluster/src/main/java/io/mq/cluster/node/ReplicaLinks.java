@@ -1,10 +1,10 @@
 package io.mq.cluster.node;
 
-import io.mq.core.command.LogPosition;
-import io.mq.core.journal.RaftLog.Replica;
 import io.mq.cluster.ratis.ProposalRoute;
 import io.mq.cluster.ratis.ShardEvents;
 import io.mq.cluster.ratis.ShardReplica;
+import io.mq.core.command.LogPosition;
+import io.mq.core.journal.RaftLog.Replica;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.ratis.ShardReplica.Progress;
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.Deadlines;
-import io.mq.cluster.node.ClusterIdentity.Standing;
-import io.mq.cluster.ratis.ShardReplica.Progress;
-import io.mq.cluster.ratis.ShardStatus;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -41,7 +41,8 @@ final class ReplicaMaintenance {
     private static final String LOG_HAS_ENDED =
             "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy, or start it with an empty data directory";
 
-    private static final String CATCHING_UP = "this node is catching up on messages that were published while it was offline";
+    private static final String CATCHING_UP =
+            "this node is catching up on messages that were published while it was offline";
 
     private static final String STALLED =
             "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
@@ -167,8 +168,8 @@ final class ReplicaMaintenance {
      */
     private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
         successor(members, status)
-                .ifPresent(node ->
-                        LeaderCoordinator.ask(peers, node, new NodeRequest.StartElection(shard(), self.peerId()), ASK_TIMEOUT));
+                .ifPresent(node -> LeaderCoordinator.ask(
+                        peers, node, new NodeRequest.StartElection(shard(), self.peerId()), ASK_TIMEOUT));
     }
 
     /** Returns an eligible voter that has the leader's whole log. A lagging voter could not win the election. */
@@ -229,8 +230,9 @@ final class ReplicaMaintenance {
         if (whyUnfit.isPresent()) {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
-            problem = "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress"
-                    .formatted(nodes(status));
+            problem =
+                    "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress"
+                            .formatted(nodes(status));
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node is fetching the cluster's data before it becomes a member";
         } else {
@@ -300,7 +302,8 @@ final class ReplicaMaintenance {
     ClusterStatistics.Shard statistics() {
         Map<String, Long> lags = new HashMap<>();
         try {
-            components.replica()
+            components
+                    .replica()
                     .status()
                     .lags()
                     .forEach((peer, lag) -> lags.merge(ClusterIdentity.nodeOf(peer), lag, Long::max));

@@ -1,9 +1,9 @@
 package io.mq.cluster.node;
 
-import io.mq.core.broker.shard.ShardData;
-import io.mq.core.cluster.KnownLeadership;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.KnownLeadership;
 
 /**
  * The components that this node has for one shard.

@@ -1,8 +1,8 @@
 package io.mq.cluster.ratis;
 
-import io.mq.core.file.Disk;
 import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.file.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;

@@ -60,6 +60,7 @@ public final class ForwardedProposal extends AppendedMessage {
         ClientId client = ClientId.valueOf(new UUID(in.readLong(), in.readLong()));
         long call = in.readLong();
         int entryBytes = rest.available();
-        return new ForwardedProposal(shard, client, call, ByteBuffer.wrap(bytes, bytes.length - entryBytes, entryBytes));
+        return new ForwardedProposal(
+                shard, client, call, ByteBuffer.wrap(bytes, bytes.length - entryBytes, entryBytes));
     }
 }

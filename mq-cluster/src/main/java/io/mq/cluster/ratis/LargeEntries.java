@@ -1,8 +1,8 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratisfixes.LargeContents;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.cluster.ratisfixes.LargeContents;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -153,7 +153,8 @@ final class LargeEntries implements LargeContents {
     }
 
     private static int length(LogEntryProto placeholder) {
-        return placeholder.getStateMachineLogEntry()
+        return placeholder
+                .getStateMachineLogEntry()
                 .getLogData()
                 .asReadOnlyByteBuffer()
                 .getInt();

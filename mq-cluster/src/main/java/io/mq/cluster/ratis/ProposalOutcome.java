@@ -79,10 +79,16 @@ public enum ProposalOutcome {
                 caused(Reason.NOT_LEADER, "this node does not lead the shard; %s".formatted(leader(cause)), cause)
                         .retryAfter(RETRY);
             case NOT_READY ->
-                caused(Reason.NOT_LEADER, "the shard's leader was just elected, or is transferring leadership; retry shortly", cause)
+                caused(
+                                Reason.NOT_LEADER,
+                                "the shard's leader was just elected, or is transferring leadership; retry shortly",
+                                cause)
                         .retryAfter(RETRY);
             case BUSY ->
-                caused(Reason.BROKER_BUSY, "too much data is waiting to be replicated; send less at a time or retry later", cause)
+                caused(
+                                Reason.BROKER_BUSY,
+                                "too much data is waiting to be replicated; send less at a time or retry later",
+                                cause)
                         .retryAfter(RETRY);
             case DISK_FULL ->
                 caused(
@@ -119,8 +125,7 @@ public enum ProposalOutcome {
     /** @throws IOException if this version does not know the encoded outcome */
     static ProposalOutcome decode(byte[] bytes) throws IOException {
         if (bytes.length != 1 || bytes[0] < 0 || bytes[0] >= values().length) {
-            throw new IOException(
-                    "the leader reported an unrecognized proposal outcome; upgrade this node");
+            throw new IOException("the leader reported an unrecognized proposal outcome; upgrade this node");
         }
         return values()[bytes[0]];
     }

@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.Deadlines;
@@ -7,7 +8,6 @@ import io.mq.core.error.Failures;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
-import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -169,8 +169,8 @@ public final class RatisNode implements Closeable {
                 .filter(log -> group(cluster, log.getKey()).equals(group))
                 .map(log -> log.getValue().opening())
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("this node has a Raft log for the unknown group %s".formatted(group)));
+                .orElseThrow(() -> new IllegalStateException(
+                        "this node has a Raft log for the unknown group %s".formatted(group)));
     }
 
     /** Derives the Raft group id from the cluster id and the shard, so that two clusters never share a group. */

@@ -1,7 +1,7 @@
 package io.mq.cluster.ratis;
 
-import io.mq.core.journal.RaftLog;
 import io.mq.cluster.ratisfixes.PatchedRpc;
+import io.mq.core.journal.RaftLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

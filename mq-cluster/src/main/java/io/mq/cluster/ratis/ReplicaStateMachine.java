@@ -1,14 +1,14 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratisfixes.AppendSequencer;
+import io.mq.cluster.ratisfixes.LargeContents;
+import io.mq.cluster.ratisfixes.Payloads;
+import io.mq.cluster.ratisfixes.ReplicationHooks;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog.Replica;
-import io.mq.cluster.ratisfixes.AppendSequencer;
-import io.mq.cluster.ratisfixes.ReplicationHooks;
-import io.mq.cluster.ratisfixes.LargeContents;
-import io.mq.cluster.ratisfixes.Payloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -47,7 +47,8 @@ import org.apache.ratis.util.LifeCycle;
  * The Ratis state machine of one shard. Passes committed entries to the {@link Replica}, and reports the replica's
  * position to Ratis.
  */
-final class ReplicaStateMachine extends BaseStateMachine implements ReplicationHooks, LargeContents.Owner, Payloads.StoragePolicy {
+final class ReplicaStateMachine extends BaseStateMachine
+        implements ReplicationHooks, LargeContents.Owner, Payloads.StoragePolicy {
 
     /**
      * The collaborators and settings that stay the same when the Raft log is reopened.
@@ -435,7 +436,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements ReplicationH
         isOutvoted = !isAll && !isClosing;
         around.events.changed();
         if (isAll && !isClosing) {
-            around.replica.fail(new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
+            around.replica.fail(
+                    new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
         }
     }
 

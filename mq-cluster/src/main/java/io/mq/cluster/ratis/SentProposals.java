@@ -52,7 +52,9 @@ final class SentProposals {
         isSuspended = true;
         sent.keySet()
                 .forEach(call -> end(
-                        call, ProposalOutcome.UNKNOWN, new IOException("this node is installing a snapshot from another node")));
+                        call,
+                        ProposalOutcome.UNKNOWN,
+                        new IOException("this node is installing a snapshot from another node")));
     }
 
     void resume() {

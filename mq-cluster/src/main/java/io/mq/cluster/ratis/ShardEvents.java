@@ -16,7 +16,8 @@ public interface ShardEvents {
 
         @Override
         public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica replica) {
-            return CompletableFuture.failedFuture(new UnsupportedOperationException("this replica cannot fetch snapshots"));
+            return CompletableFuture.failedFuture(
+                    new UnsupportedOperationException("this replica cannot fetch snapshots"));
         }
     };
 

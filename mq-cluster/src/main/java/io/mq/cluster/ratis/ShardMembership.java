@@ -76,8 +76,8 @@ public final class ShardMembership {
             }
         }
         if (demoted.isPresent() && demoted.equals(status.leader())) {
-            return CompletableFuture.failedFuture(
-                    new IOException("'%s' leads shard %s and must remain a voter".formatted(demoted.get(), replica.shard())));
+            return CompletableFuture.failedFuture(new IOException(
+                    "'%s' leads shard %s and must remain a voter".formatted(demoted.get(), replica.shard())));
         }
         return change(roles -> {
             promoted.ifPresent(peer -> Roles.move(peer, roles.observers, roles.voters));

@@ -91,7 +91,9 @@ public final class GuardedServer {
         AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
                 ? owner.largeContents().keep(sent)
                 : sent;
-        return replica instanceof Payloads.StoragePolicy keeper && keeper.isKeepingPayloads() ? Payloads.separated(rest) : rest;
+        return replica instanceof Payloads.StoragePolicy keeper && keeper.isKeepingPayloads()
+                ? Payloads.separated(rest)
+                : rest;
     }
 
     private static Object invoke(RaftServer server, Method method, Object... arguments) throws IOException {

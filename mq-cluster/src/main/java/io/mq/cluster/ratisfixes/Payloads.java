@@ -76,9 +76,7 @@ public final class Payloads {
     /** Converts a request from the leader to the stored form, in which payloads are separate from their entries. */
     static AppendEntriesRequestProto separated(AppendEntriesRequestProto sent) {
         return withEach(
-                sent,
-                entry -> isWorthSeparating(entry.getStateMachineLogEntry().getLogData()),
-                Payloads::separate);
+                sent, entry -> isWorthSeparating(entry.getStateMachineLogEntry().getLogData()), Payloads::separate);
     }
 
     /** Converts a request built from the leader's log to the network form, in which entries contain their payloads. */

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.LoopbackPorts;
+import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.node.ClusterConfigs;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.core.tls.LiveCertificates;
 import io.mq.core.tls.TestAuthority;
-import io.mq.cluster.LoopbackPorts;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterConfigs;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;

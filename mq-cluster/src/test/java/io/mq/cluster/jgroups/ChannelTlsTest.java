@@ -3,15 +3,15 @@ package io.mq.cluster.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.config.SocketAddresses.HostAndPort;
-import io.mq.core.tls.LiveCertificates;
-import io.mq.core.tls.TestAuthority;
 import io.mq.cluster.LoopbackPorts;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterConfigs;
 import io.mq.cluster.node.NodeInfo;
 import io.mq.cluster.node.NodeInfos;
 import io.mq.cluster.node.Peers;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.tls.LiveCertificates;
+import io.mq.core.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

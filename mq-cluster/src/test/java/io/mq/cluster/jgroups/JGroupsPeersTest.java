@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.config.SocketAddresses.HostAndPort;
-import io.mq.core.error.StartupException;
 import io.mq.cluster.LoopbackPorts;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterConfigs;
 import io.mq.cluster.node.NodeInfo;
 import io.mq.cluster.node.NodeInfos;
 import io.mq.cluster.node.Peers;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.StartupException;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -280,7 +280,8 @@ class JGroupsPeersTest {
         }
         assertThat(logged)
                 .anySatisfy(line -> assertThat(line).contains("node 'n1' supports only levels up to 1"))
-                .anySatisfy(line -> assertThat(line).startsWith("n0 sent node information").endsWith("upgrade the older node"));
+                .anySatisfy(line ->
+                        assertThat(line).startsWith("n0 sent node information").endsWith("upgrade the older node"));
     }
 
     /** The JGroups coordinator, which is a bare channel here, wrongly removes the last node from the view. */

@@ -50,7 +50,8 @@ class BootstrapDecisionTest {
     private static void assertWaits(BootstrapDecision step, String reason) {
         assertThat(step)
                 .isInstanceOfSatisfying(
-                        BootstrapDecision.Wait.class, wait -> assertThat(wait.reason()).contains(reason));
+                        BootstrapDecision.Wait.class,
+                        wait -> assertThat(wait.reason()).contains(reason));
     }
 
     private static List<NodeInfo> forming(List<NodeInfo> present, ClusterConfig config) {
@@ -79,7 +80,8 @@ class BootstrapDecisionTest {
     @Test
     void fewerNodesThanWereSetWait() {
         assertWaits(
-                BootstrapDecision.of(A, List.of(A, B), 0, named()), "3 nodes must be reachable (mq.cluster.size), and 2 are");
+                BootstrapDecision.of(A, List.of(A, B), 0, named()),
+                "3 nodes must be reachable (mq.cluster.size), and 2 are");
         assertWaits(BootstrapDecision.of(A, List.of(A), 0, named()), "and 1 is");
     }
 
@@ -109,7 +111,9 @@ class BootstrapDecisionTest {
         List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), C, D);
         for (ClusterConfig config : List.of(listed(), named())) {
             assertThat(BootstrapDecision.of(A, present, 0, config)).isEqualTo(new BootstrapDecision.Join(CLUSTER));
-            assertWaits(BootstrapDecision.of(withData(A), present, 0, config), "start this node with an empty data directory");
+            assertWaits(
+                    BootstrapDecision.of(withData(A), present, 0, config),
+                    "start this node with an empty data directory");
         }
     }
 

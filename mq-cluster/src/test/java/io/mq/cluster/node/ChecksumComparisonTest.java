@@ -28,17 +28,21 @@ class ChecksumComparisonTest {
         NavigableMap<Long, Long> third = new TreeMap<>(Map.of(128L, 9L));
 
         assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT), 3).kind()).isEqualTo(Kind.DISPUTED);
-        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", RIGHT), 5).kind())
+        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", RIGHT), 5)
+                        .kind())
                 .isEqualTo(Kind.DISPUTED);
-        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", third), 3).kind())
+        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", third), 3)
+                        .kind())
                 .isEqualTo(Kind.DISPUTED);
     }
 
     @Test
     void replicaThatHasNotReachedTheDifferenceTakesNoSide() {
-        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", BEHIND), 3).kind())
+        assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", BEHIND), 3)
+                        .kind())
                 .isEqualTo(Kind.DISPUTED);
-        assertThat(ChecksumComparison.of(RIGHT, Map.of("b", BEHIND, "c", WRONG), 3).kind())
+        assertThat(ChecksumComparison.of(RIGHT, Map.of("b", BEHIND, "c", WRONG), 3)
+                        .kind())
                 .isEqualTo(Kind.DISPUTED);
     }
 

@@ -2,10 +2,10 @@ package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
 
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.cluster.ratisfixes.Payloads;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,9 +4,9 @@ import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.RaftLog;
-import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static io.mq.core.journal.RecordingStateMachine.command;
 import static io.mq.core.journal.RecordingStateMachine.remembered;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.journal.RaftJournalConfig;
-import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

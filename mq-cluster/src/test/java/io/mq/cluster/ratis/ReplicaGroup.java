@@ -2,15 +2,15 @@ package io.mq.cluster.ratis;
 
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.InParallel;
+import io.mq.cluster.LoopbackPorts;
+import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RecordingStateMachine;
 import io.mq.core.tls.LiveCertificates;
-import io.mq.cluster.InParallel;
-import io.mq.cluster.LoopbackPorts;
-import io.mq.cluster.ratisfixes.Payloads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.NioDisk;
-import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.RaftJournalConfig;
-import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.mq.cluster.ratis;
 
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.LoopbackPorts;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.journal.JournalListener;
@@ -10,7 +11,6 @@ import io.mq.core.journal.RaftJournal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.journal.RecordingStateMachine;
-import io.mq.cluster.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

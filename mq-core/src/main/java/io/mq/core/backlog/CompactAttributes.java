@@ -48,7 +48,9 @@ class CompactAttributes {
     /** @param shared interns the part of the notes that messages have in common */
     static CompactAttributes of(MessageAttributes attributes, UnaryOperator<MessageAttributes> shared) {
         MessageAttributes common = shared.apply(with(attributes, 0, 0, 0));
-        return attributes.expiresAt() == Expiry.NEVER ? new CompactAttributes(attributes, common) : new Expiring(attributes, common);
+        return attributes.expiresAt() == Expiry.NEVER
+                ? new CompactAttributes(attributes, common)
+                : new Expiring(attributes, common);
     }
 
     long expiresAt() {
@@ -63,7 +65,8 @@ class CompactAttributes {
         return with(common, expiresAt(), deadLetterOffset, copyOffset);
     }
 
-    private static MessageAttributes with(MessageAttributes attributes, long expiresAt, long deadLetterOffset, long copyOffset) {
+    private static MessageAttributes with(
+            MessageAttributes attributes, long expiresAt, long deadLetterOffset, long copyOffset) {
         return new MessageAttributes(
                 expiresAt,
                 attributes.cause(),

@@ -13,8 +13,11 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
     public static final Footprint NONE = new Footprint(0, 0, 0, 0);
 
     /** The maximum number of heap bytes that one more message adds. */
-    public static final int MESSAGE_BYTES_MAX =
-            Slot.HEAP_BYTES + CompactAttributes.HEAP_BYTES + Long.BYTES + KeyOrder.KEY_HEAP_BYTES + CircuitBreaker.KEY_HEAP_BYTES;
+    public static final int MESSAGE_BYTES_MAX = Slot.HEAP_BYTES
+            + CompactAttributes.HEAP_BYTES
+            + Long.BYTES
+            + KeyOrder.KEY_HEAP_BYTES
+            + CircuitBreaker.KEY_HEAP_BYTES;
 
     /** The maximum number of additional heap bytes that the first message of a queue adds. */
     public static final int QUEUE_BYTES_MAX =

@@ -32,7 +32,8 @@ public record MessageAttributes(
     static final MessageAttributes NONE = expiring(Expiry.NEVER);
 
     static MessageAttributes expiring(long at) {
-        return new MessageAttributes(at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, Optional.empty(), false);
+        return new MessageAttributes(
+                at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, Optional.empty(), false);
     }
 
     MessageAttributes failed(Optional<Cause> newCause, String newReason) {
@@ -54,11 +55,13 @@ public record MessageAttributes(
     }
 
     MessageAttributes contentAt(Place place) {
-        return new MessageAttributes(expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited, original, isSelected);
+        return new MessageAttributes(
+                expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited, original, isSelected);
     }
 
     MessageAttributes originalAt(Place place) {
-        return new MessageAttributes(expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected);
+        return new MessageAttributes(
+                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected);
     }
 
     MessageAttributes withoutDeadLetters(PartitionId log) {

@@ -85,7 +85,8 @@ final class Slot {
     /** Returns the location of the message's current record: a copy, the dead letter or the original. */
     Place content(PartitionId partition) {
         MessageAttributes attributes = attributes();
-        return attributes.copy()
+        return attributes
+                .copy()
                 .or(() -> attributes.deadLetter().filter(deadLetter -> status == Status.DEAD_LETTERED))
                 .orElseGet(() -> new Place(partition, offset));
     }

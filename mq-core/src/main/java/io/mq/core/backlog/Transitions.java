@@ -35,7 +35,8 @@ final class Transitions {
 
     List<Granted> grant(LeaseDemand demand, LeaseCommand command) {
         RetryPolicy retries = command.retries();
-        List<Slot> picked = LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()));
+        List<Slot> picked =
+                LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()));
         Slot.Hold hold = new Slot.Hold(demand.lease(), demand.held() + picked.size());
         List<Granted> granted = new ArrayList<>(picked.size());
         for (Slot slot : picked) {
@@ -116,7 +117,8 @@ final class Transitions {
                         slot,
                         Status.LEASED,
                         now
-                                + settlement.delay()
+                                + settlement
+                                        .delay()
                                         .map(Duration::toMillis)
                                         .orElse(slot.hold.lease().millis()));
                 yield DeliveryState.LEASED;

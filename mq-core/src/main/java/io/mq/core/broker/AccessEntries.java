@@ -1,9 +1,8 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.shard.Shard;
-
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutAccessEntryCommand;

@@ -12,7 +12,6 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
-
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -273,7 +272,8 @@ public final class Broker implements Closeable {
         reader.drain();
         searches.drain();
         consumers.drain();
-        queues.dispatchers().endAll(BrokerException.shuttingDown("receive from another node, or retry after the restart"));
+        queues.dispatchers()
+                .endAll(BrokerException.shuttingDown("receive from another node, or retry after the restart"));
     }
 
     /** Returns a future that completes when {@link #drain} has notified every subscriber. */

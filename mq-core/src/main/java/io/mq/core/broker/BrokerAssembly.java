@@ -38,7 +38,6 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.broker.topic.Topics;
-
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -48,6 +47,7 @@ import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FairExecutor;
 import io.mq.core.delivery.SliceDecryptor;
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.Journal;
@@ -59,7 +59,6 @@ import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.StateMemory;
-import io.mq.core.encryption.Keyring;
 import io.mq.core.search.Searches;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
@@ -98,7 +97,10 @@ final class BrokerAssembly {
     private MetadataMemory metadata;
 
     private BrokerAssembly(
-            BrokerConfig config, BrokerPlatform platform, DataDirectory directory, Optional<NodeMembership> membership) {
+            BrokerConfig config,
+            BrokerPlatform platform,
+            DataDirectory directory,
+            Optional<NodeMembership> membership) {
         this.membership = membership;
         this.config = config;
         this.platform = platform;
@@ -113,7 +115,10 @@ final class BrokerAssembly {
     }
 
     static Broker open(
-            BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, Optional<NodeMembership> membership) {
+            BrokerConfig config,
+            BrokerPlatform platform,
+            CheckpointStore.Opener stores,
+            Optional<NodeMembership> membership) {
         DataDirectory directory = DataDirectory.open(
                 platform.disk(),
                 config.dataDirectory(),
@@ -270,8 +275,8 @@ final class BrokerAssembly {
                 // until the delay ends.
                 keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
-        Topics topics =
-                new Topics(shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), platform.clock());
+        Topics topics = new Topics(
+                shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), platform.clock());
         StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
         Appender appender = new Appender(
                 shards,
@@ -339,8 +344,19 @@ final class BrokerAssembly {
             }
         });
         BrokerStatus status = new BrokerStatus(
-                config, directory, shards, subscriptions, queues, diskSpace, counters, damage, scrubber, encryption, membership);
-        ClusterOperations cluster = membership.map(NodeMembership::operations)
+                config,
+                directory,
+                shards,
+                subscriptions,
+                queues,
+                diskSpace,
+                counters,
+                damage,
+                scrubber,
+                encryption,
+                membership);
+        ClusterOperations cluster = membership
+                .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
         BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, membership, platform.clock());
         membership.ifPresent(taken -> taken.serving(status, gauges::report));

@@ -3,19 +3,18 @@ package io.mq.core.broker;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.ShardDataConfig;
-
 import io.mq.core.config.Configuration;
 import io.mq.core.config.DeliverySettings;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.DeliveryConfig;
+import io.mq.core.encryption.MasterSecrets;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.memory.MemoryLimits;
-import io.mq.core.encryption.MasterSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -1,14 +1,13 @@
 package io.mq.core.broker;
 
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
 import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.Topics;
-
-import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Item;
-import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.BrokerException;
@@ -178,7 +177,8 @@ final class BrokerGauges implements Gauges {
         return new NodeReport(
                 traffic(),
                 groups.names().stream()
-                        .filter(name -> shards.coordinatorShard(name).leadership().isLeading())
+                        .filter(name ->
+                                shards.coordinatorShard(name).leadership().isLeading())
                         .flatMap(name -> find(name).stream())
                         .filter(group ->
                                 !group.members().isEmpty() || !group.problems().isEmpty())
@@ -189,7 +189,8 @@ final class BrokerGauges implements Gauges {
     public Gathered gather() {
         CompletableFuture<ClusterDescription> described =
                 cluster.describe().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        Map<String, NodeReport> reports = membership.map(NodeMembership::reportsOfOthers).orElse(Map.of());
+        Map<String, NodeReport> reports =
+                membership.map(NodeMembership::reportsOfOthers).orElse(Map.of());
         return described
                 .handle((description, failure) -> failure == null
                         ? new Gathered(description.nodes(), description.shards(), reports)

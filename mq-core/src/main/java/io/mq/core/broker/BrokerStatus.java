@@ -8,7 +8,6 @@ import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterStatistics;

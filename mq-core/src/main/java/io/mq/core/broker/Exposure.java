@@ -46,8 +46,9 @@ public final class Exposure {
 
     private static Optional<String> tlsRisk(Configuration configuration) {
         if (configuration.get(TlsSettings.CERTIFICATE).isEmpty()) {
-            return Optional.of("anyone on the network path can read and modify client traffic: configure a certificate with "
-                    + TlsSettings.CERTIFICATE.key());
+            return Optional.of(
+                    "anyone on the network path can read and modify client traffic: configure a certificate with "
+                            + TlsSettings.CERTIFICATE.key());
         }
         return configuration.get(TlsSettings.ACCEPT_PLAIN)
                 ? Optional.of("clients without TLS are also accepted: once all clients use TLS, remove "

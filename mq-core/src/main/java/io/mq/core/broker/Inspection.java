@@ -1,7 +1,6 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.shard.ShardConsistency;
-
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;

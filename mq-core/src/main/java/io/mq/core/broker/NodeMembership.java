@@ -1,9 +1,8 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.shard.ShardData;
-
-import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;

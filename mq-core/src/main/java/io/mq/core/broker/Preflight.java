@@ -2,7 +2,6 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
-
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;

@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.group.ConsumerAdmission;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
@@ -8,9 +10,6 @@ import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
-
-import io.mq.batch.Record;
-import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;

@@ -1,7 +1,6 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
-
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;
@@ -29,7 +28,12 @@ final class SingleNode implements ClusterOperations {
     public CompletableFuture<ClusterDescription> describe() {
 
         return CompletableFuture.completedFuture(new ClusterDescription(
-                Optional.empty(), Optional.empty(), List.of(status.asNode()), List.of(), level.level(), FeatureLevels.NEWEST));
+                Optional.empty(),
+                Optional.empty(),
+                List.of(status.asNode()),
+                List.of(),
+                level.level(),
+                FeatureLevels.NEWEST));
     }
 
     @Override

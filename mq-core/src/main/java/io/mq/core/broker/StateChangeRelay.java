@@ -1,14 +1,13 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.metrics.TrafficCounters;
-
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Dispatchers;
-import io.mq.core.encryption.Keyring;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
@@ -77,7 +76,8 @@ final class StateChangeRelay implements StateListener {
     @Override
     public void topicDiscarded(Topic topic) {
         BrokerException reason = BrokerException.notLeading(
-                "this node is replacing its copy of topic '%s' with a snapshot from another node; subscribe again".formatted(topic.name()));
+                "this node is replacing its copy of topic '%s' with a snapshot from another node; subscribe again"
+                        .formatted(topic.name()));
         subscriptions.endReaders(topic, reason);
         dispatchers.end(topic, reason);
         forget(topic);

@@ -167,8 +167,7 @@ public final class Checkpointer {
         if (!journal.isHealthy()) {
             // An earlier checkpoint's changes may not be durable. Saving a later checkpoint would release the journal
             // entries needed to recover them.
-            throw new IllegalStateException(
-                    "the journal has failed; restart mq, which verifies all files");
+            throw new IllegalStateException("the journal has failed; restart mq, which verifies all files");
         }
         long journalBytes = journal.bytesWritten();
         return state.takeDelta(applied).map(delta -> new Taken(delta, journalBytes));

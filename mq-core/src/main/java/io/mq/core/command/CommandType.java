@@ -44,7 +44,8 @@ public enum CommandType {
     USE_MASTER_KEY(32, FeatureLevels.SECURITY, UseMasterKeyCommand.class, UseMasterKeyCommand::read),
     PADDING(33, FeatureLevels.SECURITY, PaddingCommand.class, PaddingCommand::read),
     ASSIGN_PARTITION(40, FeatureLevels.GENERATIONS, AssignPartitionCommand.class, AssignPartitionCommand::read),
-    COMMIT_IN_GENERATION(41, FeatureLevels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
+    COMMIT_IN_GENERATION(
+            41, FeatureLevels.GENERATIONS, CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration),
     PUT_PLACED_TOPIC(42, FeatureLevels.SCALE_OUT, PutTopicCommand.class, PutTopicCommand::readWithPlacement),
     PUT_GROUP_RECORD(43, FeatureLevels.SCALE_OUT, PutGroupRecordCommand.class, PutGroupRecordCommand::read),
     DELETE_GROUP_RECORD(44, FeatureLevels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read),
@@ -57,7 +58,8 @@ public enum CommandType {
     SCHEDULE(56, FeatureLevels.QUEUES, ScheduleCommand.class, packed(ScheduleCommand::unpack)),
     STORE_DUE_TIMES(57, FeatureLevels.QUEUES, StoreDueTimesCommand.class, packed(StoreDueTimesCommand::unpack)),
     UNSCHEDULE(58, FeatureLevels.QUEUES, UnscheduleCommand.class, packed(UnscheduleCommand::unpack)),
-    CREATE_TOPIC_WITH_LIFETIME(60, FeatureLevels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
+    CREATE_TOPIC_WITH_LIFETIME(
+            60, FeatureLevels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
     ALTER_TOPIC_WITH_LIFETIME(61, FeatureLevels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
     PUT_TOPIC_WITH_LIFETIME(62, FeatureLevels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
 
@@ -66,6 +68,7 @@ public enum CommandType {
     private final byte number;
     private final int level;
     private final Class<? extends Command<?>> command;
+
     @SuppressWarnings("ImmutableEnumChecker") // The readers are stateless.
     private final Function<ByteBuffer, ? extends Command<?>> reader;
 

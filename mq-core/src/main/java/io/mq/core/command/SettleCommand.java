@@ -45,7 +45,8 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
      *
      * @param delay the redelivery delay for a nack, or the new lease duration for a renewal
      */
-    public record MessageSettlement(long offset, long leaseId, SettlementAction action, Optional<Duration> delay, String reason) {
+    public record MessageSettlement(
+            long offset, long leaseId, SettlementAction action, Optional<Duration> delay, String reason) {
         public MessageSettlement(long offset, long leaseId, SettlementAction action) {
             this(offset, leaseId, action, Optional.empty(), "");
         }

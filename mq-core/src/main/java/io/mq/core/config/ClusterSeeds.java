@@ -31,7 +31,9 @@ public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> na
         if (parts.stream().noneMatch(part -> part.startsWith(DNS))) {
             return of(parts.stream().map(ClusterSeeds::node).toList());
         }
-        Parsers.require(parts.size() == 1, "combines a dns:name with other entries; specify either one dns:name or a list of addresses");
+        Parsers.require(
+                parts.size() == 1,
+                "combines a dns:name with other entries; specify either one dns:name or a list of addresses");
         HostAndPort name = node(parts.get(0).substring(DNS.length()));
         Parsers.require(
                 !SocketAddresses.isAddress(name.host()),

@@ -117,8 +117,7 @@ public final class ConfigFile {
             complaints.add(given + "cannot be set in a file whose location it determines");
         }
         if (CONTROL.matcher(value).find()) {
-            complaints.add(
-                    given + "contains an invisible character; save the file as UTF-8, and write \\\\ for \\");
+            complaints.add(given + "contains an invisible character; save the file as UTF-8, and write \\\\ for \\");
         }
         if (COMMENT_BEHIND.matcher(value).matches()) {
             complaints.add(given + "has a trailing comment; move the comment to its own line, or quote the value");

@@ -11,7 +11,11 @@ public final class GrpcSettings {
             GROUP.integer("mq.grpc.connections-max", "10000", 1, 1_000_000, "Maximum number of open gRPC connections.");
 
     public static final Setting<Integer> CALLS_MAX = GROUP.integer(
-            "mq.grpc.calls-per-connection-max", "1000", 1, 1_000_000, "Maximum number of open calls (streams) per connection.");
+            "mq.grpc.calls-per-connection-max",
+            "1000",
+            1,
+            1_000_000,
+            "Maximum number of open calls (streams) per connection.");
 
     public static final Setting<Integer> RESETS_MAX = GROUP.integer(
             "mq.grpc.resets-per-connection-max",

@@ -34,19 +34,27 @@ public final class LimitSettings {
             GROUP.bytes("mq.limits.key-bytes-max", "64KiB", 0, 16 * SettingGroup.MIB, "Maximum size of a message key.");
 
     public static final Setting<Integer> NAME_CHARS_MAX = GROUP.integer(
-            "mq.limits.name-chars-max", "249", 1, Names.CHARS_MAX, "Maximum length of topic, consumer group and consumer names.");
+            "mq.limits.name-chars-max",
+            "249",
+            1,
+            Names.CHARS_MAX,
+            "Maximum length of topic, consumer group and consumer names.");
 
     public static final Setting<Integer> METADATA_CHARS_MAX = GROUP.integer(
-            "mq.limits.metadata-chars-max", "4096", 0, 1_000_000, "Maximum length of the metadata stored with a committed offset.");
+            "mq.limits.metadata-chars-max",
+            "4096",
+            0,
+            1_000_000,
+            "Maximum length of the metadata stored with a committed offset.");
 
     public static final Setting<Integer> TOPICS_MAX =
             GROUP.integer("mq.limits.topics-max", "10000", 1, 1_000_000, "Maximum number of topics.");
 
-    public static final Setting<Integer> TOPIC_PARTITIONS_MAX =
-            GROUP.integer("mq.limits.topic-partitions-max", "1000", 1, 100_000, "Maximum number of partitions per topic.");
+    public static final Setting<Integer> TOPIC_PARTITIONS_MAX = GROUP.integer(
+            "mq.limits.topic-partitions-max", "1000", 1, 100_000, "Maximum number of partitions per topic.");
 
-    public static final Setting<Integer> PARTITIONS_MAX =
-            GROUP.integer("mq.limits.partitions-max", "20000", 1, 1_000_000, "Maximum number of partitions across all topics.");
+    public static final Setting<Integer> PARTITIONS_MAX = GROUP.integer(
+            "mq.limits.partitions-max", "20000", 1, 1_000_000, "Maximum number of partitions across all topics.");
 
     public static final Setting<Integer> GROUPS_MAX = GROUP.integer(
             "mq.limits.groups-max",
@@ -55,11 +63,15 @@ public final class LimitSettings {
             1_000_000,
             "Maximum number of consumer groups. Groups that have no members and have never committed are evicted to admit new groups.");
 
-    public static final Setting<Integer> GROUP_MEMBERS_MAX =
-            GROUP.integer("mq.limits.group-members-max", "1000", 1, 100_000, "Maximum number of members per group and topic.");
+    public static final Setting<Integer> GROUP_MEMBERS_MAX = GROUP.integer(
+            "mq.limits.group-members-max", "1000", 1, 100_000, "Maximum number of members per group and topic.");
 
     public static final Setting<Integer> PRODUCERS_MAX = GROUP.integer(
-            "mq.limits.producers-max", "100000", 1, 10_000_000, "Maximum number of idempotent producers whose state is kept.");
+            "mq.limits.producers-max",
+            "100000",
+            1,
+            10_000_000,
+            "Maximum number of idempotent producers whose state is kept.");
 
     public static final Setting<Integer> PRODUCER_PARTITIONS_MAX = GROUP.integer(
             "mq.limits.producer-partitions-max",
@@ -68,8 +80,8 @@ public final class LimitSettings {
             10_000_000,
             "Maximum number of producer-partition pairs for which sequence numbers are kept.");
 
-    public static final Setting<Integer> SUBSCRIPTIONS_MAX =
-            GROUP.integer("mq.limits.subscriptions-max", "10000", 1, 1_000_000, "Maximum number of open subscriptions.");
+    public static final Setting<Integer> SUBSCRIPTIONS_MAX = GROUP.integer(
+            "mq.limits.subscriptions-max", "10000", 1, 1_000_000, "Maximum number of open subscriptions.");
 
     public static final Setting<Long> IN_FLIGHT_BYTES_MAX = GROUP.bytes(
             "mq.limits.in-flight-bytes-max",

@@ -86,7 +86,8 @@ final class Parsers {
             return Path.of(text);
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException(
-                    "contains characters that are invalid for file names in this locale; start mq with LC_ALL=C.UTF-8", e);
+                    "contains characters that are invalid for file names in this locale; start mq with LC_ALL=C.UTF-8",
+                    e);
         }
     }
 

@@ -37,7 +37,8 @@ public record TrustedProxies(List<Range> ranges) {
     }
 
     private static Range range(String entry) {
-        String complaint = "contains '%s', which is not an IP address or a CIDR range such as 10.0.0.0/8".formatted(entry);
+        String complaint =
+                "contains '%s', which is not an IP address or a CIDR range such as 10.0.0.0/8".formatted(entry);
         String[] parts = entry.split("/", 2);
         InetAddress network = literal(parts[0]).orElseThrow(() -> new IllegalArgumentException(complaint));
         int bitsMax = network.getAddress().length * 8;

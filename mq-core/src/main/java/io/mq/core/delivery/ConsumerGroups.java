@@ -76,7 +76,8 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if there are too many groups or members
      */
-    synchronized void join(String group, Topic topic, GroupMember member, Optional<DeliveryRole.Rejoin> rejoin, long nowNanos) {
+    synchronized void join(
+            String group, Topic topic, GroupMember member, Optional<DeliveryRole.Rejoin> rejoin, long nowNanos) {
         Key key = new Key(group, topic.id());
         ConsumerGroup joined = groups.get(key);
         if (joined == null) {
@@ -89,7 +90,8 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         requireMemberCapacity(joined.members().size() - earlier.size());
         if (!earlier.isEmpty() && rejoin.filter(DeliveryRole.Rejoin::yields).isPresent()) {
             throw BrokerException.notLeading(
-                    "consumer '%s' has already joined the group through another stream; subscribe again".formatted(member.id()));
+                    "consumer '%s' has already joined the group through another stream; subscribe again"
+                            .formatted(member.id()));
         }
         earlier.forEach(ConsumerGroups::fence);
         if (rejoin.isPresent()) {

@@ -48,7 +48,8 @@ public interface MessageSubscriber extends Subscriber {
                 ByteBuffer record = records.get(number);
                 int size = record.remaining();
                 try {
-                    if (slice.deliveryFilter().admits(batch, record, slice.attempts().of(offset))) {
+                    if (slice.deliveryFilter()
+                            .admits(batch, record, slice.attempts().of(offset))) {
                         if (!canAccept(size)) {
                             return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
                         }

@@ -175,7 +175,8 @@ final class PartitionReader implements SubscriberAssignment {
             IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
             DeliveryFilter deliveryFilter = deliveryFilter(context);
             int bytesMax = Math.min(
-                    subscriber.readBytesMax(), deliveryFilter.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
+                    subscriber.readBytesMax(),
+                    deliveryFilter.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
             boolean takesMessages = subscriber instanceof MessageSubscriber;
             LogSlice slice = takesMessages || isSifting || deliveryFilter.isFine()
                     ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
@@ -218,7 +219,8 @@ final class PartitionReader implements SubscriberAssignment {
         return subscriber.keepsBytes() ? ByteBuffer::allocate : reused;
     }
 
-    private int send(LogSlice slice, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) throws IOException {
+    private int send(LogSlice slice, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context)
+            throws IOException {
         if (slice.isEmpty()) {
             return 0;
         }
@@ -238,9 +240,11 @@ final class PartitionReader implements SubscriberAssignment {
     }
 
     /** Filters the batches, offers them to the subscriber, and returns the offset at which to continue. */
-    private long offerBatches(LogSlice opened, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
+    private long offerBatches(
+            LogSlice opened, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
         long from = cursor.nextOffset();
-        BatchCutter.Cut cut = new BatchCutter(deliveryFilter, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
+        BatchCutter.Cut cut = new BatchCutter(
+                        deliveryFilter, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
                 .cut(opened, from);
         isSifting = cut.isSifted();
         if (cut.slice().isEmpty()) {
@@ -254,8 +258,8 @@ final class PartitionReader implements SubscriberAssignment {
 
     private PartitionSlice.Taken offer(
             LogSlice slice, long from, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
-        PartitionSlice.Taken taken =
-                subscriber.take(new PartitionSlice(topic, partition, generation, from, slice, attempts, deliveryFilter));
+        PartitionSlice.Taken taken = subscriber.take(
+                new PartitionSlice(topic, partition, generation, from, slice, attempts, deliveryFilter));
         if (taken.unreadable() > 0) {
             context.listener().passedOver(topic, taken.unreadable());
         }

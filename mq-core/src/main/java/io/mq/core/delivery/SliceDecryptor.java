@@ -1,8 +1,8 @@
 package io.mq.core.delivery;
 
 import io.mq.batch.BatchCipher;
-import io.mq.batch.RecordBatch;
 import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;

@@ -85,8 +85,8 @@ public final class MasterSecrets {
                     .orElseThrow(() -> bad("%s: key %d is not %d bytes in hex or base64; %s"
                             .formatted(source, number, XaesGcm.KEY_BYTES, HOW_TO))));
             if (secrets.stream().anyMatch(other -> (isSpare || other.isSpare) && other.bytes.equals(bytes))) {
-                throw bad("%s: key %d is a duplicate, but a spare key must be new; %s"
-                        .formatted(source, number, HOW_TO));
+                throw bad(
+                        "%s: key %d is a duplicate, but a spare key must be new; %s".formatted(source, number, HOW_TO));
             }
             secrets.add(new Secret(bytes, number, isSpare));
         }
@@ -114,8 +114,8 @@ public final class MasterSecrets {
     @SuppressWarnings("ByteBufferBackingArray") // parse() wraps a whole array for each secret.
     List<ConfiguredKey> keys(RandomGenerator random) {
         return secrets.stream()
-                .map(secret ->
-                        new ConfiguredKey(new SecretMasterKey(secret.bytes.array(), random), secret.line, secret.isSpare))
+                .map(secret -> new ConfiguredKey(
+                        new SecretMasterKey(secret.bytes.array(), random), secret.line, secret.isSpare))
                 .toList();
     }
 }

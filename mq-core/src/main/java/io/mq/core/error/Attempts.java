@@ -22,7 +22,8 @@ public final class Attempts {
      * @param isRetriable tests whether a failure is retriable
      * @return a future that fails with {@link Reason#NOT_LEADER} if the retries are exhausted
      */
-    public static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isRetriable) {
+    public static <T> CompletableFuture<T> of(
+            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isRetriable) {
         return of(
                 attempt,
                 isRetriable,
@@ -31,7 +32,9 @@ public final class Attempts {
 
     /** @param finalError maps the last failure to the error that is reported when the retries are exhausted */
     public static <T> CompletableFuture<T> of(
-            Supplier<CompletableFuture<T>> attempt, Predicate<Throwable> isRetriable, UnaryOperator<Throwable> finalError) {
+            Supplier<CompletableFuture<T>> attempt,
+            Predicate<Throwable> isRetriable,
+            UnaryOperator<Throwable> finalError) {
         return next(attempt, isRetriable, finalError, MAX);
     }
 

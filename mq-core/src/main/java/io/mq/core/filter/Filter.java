@@ -33,7 +33,8 @@ public final class Filter {
             return ALL;
         }
         if (text.length() > LENGTH_MAX) {
-            throw Tokens.refusal(text, LENGTH_MAX, "a filter may have at most " + LENGTH_MAX + " characters; shorten it");
+            throw Tokens.refusal(
+                    text, LENGTH_MAX, "a filter may have at most " + LENGTH_MAX + " characters; shorten it");
         }
         return new Filter(text, new Parser(text).parse());
     }

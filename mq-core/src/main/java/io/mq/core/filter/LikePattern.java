@@ -50,7 +50,8 @@ final class LikePattern {
             }
         }
         if (escaped) {
-            throw new IllegalArgumentException("the pattern ends with its escape character; double the character to match it literally");
+            throw new IllegalArgumentException(
+                    "the pattern ends with its escape character; double the character to match it literally");
         }
         last = bit;
     }

@@ -332,8 +332,7 @@ final class Parser {
             }
             return Double.valueOf(sign + literal);
         } catch (NumberFormatException e) {
-            throw tokens.refusal(
-                    place, "expected a 64-bit number, such as 57 or 7.5E3; text goes in single quotes");
+            throw tokens.refusal(place, "expected a 64-bit number, such as 57 or 7.5E3; text goes in single quotes");
         }
     }
 

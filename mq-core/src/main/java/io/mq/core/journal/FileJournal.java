@@ -93,7 +93,8 @@ public final class FileJournal extends QueuedJournal {
     void take() {
         while (true) {
             runViews();
-            GroupCommit groupCommit = queue.pollInto(new GroupCommit(config.groupCommitBytesMax(), config.placedBytesMin()));
+            GroupCommit groupCommit =
+                    queue.pollInto(new GroupCommit(config.groupCommitBytesMax(), config.placedBytesMin()));
             if (!groupCommit.isEmpty()) {
                 write(groupCommit);
             } else if (queue.isThrough()) {

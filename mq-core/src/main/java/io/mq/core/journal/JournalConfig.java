@@ -13,8 +13,8 @@ public record JournalConfig(int fileBytes, int groupCommitBytesMax, int queueByt
 
     public JournalConfig {
         if (groupCommitBytesMax > fileBytes / 2) {
-            throw new IllegalArgumentException(
-                    "a journal file of %d bytes must hold two group commits of %d bytes".formatted(fileBytes, groupCommitBytesMax));
+            throw new IllegalArgumentException("a journal file of %d bytes must hold two group commits of %d bytes"
+                    .formatted(fileBytes, groupCommitBytesMax));
         }
         if (queueBytesMax < groupCommitBytesMax) {
             throw new IllegalArgumentException("the journal's queue of %d bytes must hold a group commit of %d bytes"

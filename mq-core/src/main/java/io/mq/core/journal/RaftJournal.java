@@ -270,7 +270,8 @@ public final class RaftJournal extends QueuedJournal {
 
         private void requireHealthy() {
             if (!isHealthy()) {
-                throw new IllegalStateException("no more entries are applied after an earlier failure", queue.failure());
+                throw new IllegalStateException(
+                        "no more entries are applied after an earlier failure", queue.failure());
             }
         }
 

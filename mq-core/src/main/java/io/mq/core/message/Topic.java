@@ -64,7 +64,8 @@ public record Topic(
         return IntStream.range(0, partitions)
                 .mapToObj(this::partition)
                 .flatMap(partition -> Stream.concat(
-                        Stream.of(partition), Arrays.stream(SideLogKind.values()).map(partition::side)));
+                        Stream.of(partition),
+                        Arrays.stream(SideLogKind.values()).map(partition::side)));
     }
 
     /**

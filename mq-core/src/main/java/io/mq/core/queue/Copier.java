@@ -9,12 +9,12 @@ import io.mq.core.backlog.Status;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -55,7 +55,8 @@ final class Copier {
                         backlog.list(Status.DEAD_LETTER_PENDING, 0, QueueContext.MESSAGES_MAX),
                         (item, record) -> DeadLetter.of(record, topic, queue, item),
                         deadLetters,
-                        deadLetters.counterpart(topic, queue.partition().partition())
+                        deadLetters
+                                .counterpart(topic, queue.partition().partition())
                                 .orElseThrow())));
     }
 

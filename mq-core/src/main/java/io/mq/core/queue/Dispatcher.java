@@ -6,8 +6,8 @@ import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -261,12 +261,7 @@ final class Dispatcher {
                     member.request.name(),
                     member.lease().toMillis());
             demands.add(new LeaseDemand(
-                    lease,
-                    share,
-                    credit.bytes(),
-                    credit.held(),
-                    credit.isNewBatch(),
-                    member.request.takesKeyRuns()));
+                    lease, share, credit.bytes(), credit.held(), credit.isNewBatch(), member.request.takesKeyRuns()));
             member.isServed = true;
             members.remove(member);
             members.add(member);

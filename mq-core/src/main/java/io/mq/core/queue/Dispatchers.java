@@ -60,8 +60,7 @@ public final class Dispatchers {
             // learns the cause when it retries.
             end(
                     topic,
-                    BrokerException.notLeading(
-                            "topic '%s' is no longer on this node; retry".formatted(topic.name())));
+                    BrokerException.notLeading("topic '%s' is no longer on this node; retry".formatted(topic.name())));
         }
     }
 

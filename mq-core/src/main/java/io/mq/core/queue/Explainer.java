@@ -159,7 +159,8 @@ final class Explainer {
                                 + context.state().filter(group).text();
                     case EXPIRED ->
                         "The message has expired: its time to live ended before the group was done with it.";
-                    case SKIPPED -> "The message was skipped: by a seek, manually, or because the group started at a later offset.";
+                    case SKIPPED ->
+                        "The message was skipped: by a seek, manually, or because the group started at a later offset.";
                     case REMOVED ->
                         "Retention deleted the message before the group consumed it. To prevent this, increase the retention or, for queue groups, set the topic's keep_unsettled.";
                     case DEAD -> "The message is dead, and its dead letter is no longer retained.";
@@ -178,7 +179,8 @@ final class Explainer {
                 DamageReport.isParkedAsDamaged(item)
                         ? "The message is damaged on disk, and has been parked since %s. Skip it, or restore the file and free it."
                                 .formatted(time.get())
-                        : text(backlog, item, time.get()) + (reason.isEmpty() ? "" : " Its consumer reported: " + reason),
+                        : text(backlog, item, time.get())
+                                + (reason.isEmpty() ? "" : " Its consumer reported: " + reason),
                 item.attempts(),
                 item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),

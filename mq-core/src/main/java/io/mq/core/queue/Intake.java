@@ -59,7 +59,11 @@ final class Intake {
      * the command completes.
      */
     <R> CompletableFuture<R> admit(
-            Topic topic, QueueId queue, BacklogSummary summary, int wanted, Function<Admission, CompletableFuture<R>> submit) {
+            Topic topic,
+            QueueId queue,
+            BacklogSummary summary,
+            int wanted,
+            Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
         try {
             int count = claim.addMessages(summary, wanted);

@@ -2,8 +2,8 @@ package io.mq.core.queue;
 
 import io.mq.batch.Record;
 import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
@@ -122,7 +122,10 @@ public final class LeasedBatch {
                         each.attempt(),
                         new Token(partition, each.offset(), share.leaseId).toString()));
             } else {
-                dropped.add(new MessageSettlement(each.offset(), share.leaseId, record.isPresent() ? SettlementAction.FILTER : SettlementAction.MISS));
+                dropped.add(new MessageSettlement(
+                        each.offset(),
+                        share.leaseId,
+                        record.isPresent() ? SettlementAction.FILTER : SettlementAction.MISS));
             }
         }
         context.settleUnanswered(topic, share.queue, dropped);

@@ -28,7 +28,8 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
         public Request {
             if (state == DeliveryState.READY || statusesOf(state).isEmpty()) {
                 throw Bounds.invalid(
-                        "state", "must be leased, delayed, blocked, parked or dead; read the topic to see other messages");
+                        "state",
+                        "must be leased, delayed, blocked, parked or dead; read the topic to see other messages");
             }
             if (search.length() > 256) {
                 throw Bounds.invalid("search", "must have at most 256 characters");

@@ -3,8 +3,8 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
@@ -81,9 +81,10 @@ public final class Membership extends Member {
         dispatcher.remove(this, topic -> {
             // Do not shorten the leases if the worker has reconnected. A dead connection may be detected long after
             // that.
-            if (leaveReason == LeaveReason.FINISHED || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
-                partitions.forEach(
-                        partition -> backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, leaveReason)));
+            if (leaveReason == LeaveReason.FINISHED
+                    || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
+                partitions.forEach(partition ->
+                        backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, leaveReason)));
             }
         });
     }

@@ -45,8 +45,8 @@ final class Pauses {
     private static Optional<String> why(QueueContext context, Backlog backlog, BacklogSummary summary) {
         long unread = context.intake().unread(backlog.id(), summary.next());
         if (summary.ready() + unread > 0 && !context.memory().mayLease(summary)) {
-            return Optional.of(
-                    MEMORY + "; the partition resumes when its %d leased messages are settled".formatted(summary.leased()));
+            return Optional.of(MEMORY
+                    + "; the partition resumes when its %d leased messages are settled".formatted(summary.leased()));
         }
         if (summary.ready() > 0 || unread == 0) {
             return Optional.empty();

@@ -30,7 +30,12 @@ final class Poll extends Member {
     private BrokerException failure;
 
     /** @param answer the call's result, which the caller cancels if the client disconnects */
-    Poll(QueueContext context, WorkRequest request, int messagesMax, Duration wait, CompletableFuture<LeasedBatch> answer) {
+    Poll(
+            QueueContext context,
+            WorkRequest request,
+            int messagesMax,
+            Duration wait,
+            CompletableFuture<LeasedBatch> answer) {
         super(context, request);
         this.messagesMax = messagesMax;
         this.answer = answer;

@@ -90,7 +90,8 @@ record QueueContext(
                         delivery::execute);
     }
 
-    CompletableFuture<List<Optional<DeliveryState>>> settle(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+    CompletableFuture<List<Optional<DeliveryState>>> settle(
+            Topic topic, QueueId queue, List<MessageSettlement> settlements) {
         return submit(
                 topic,
                 queue,
@@ -100,7 +101,8 @@ record QueueContext(
     /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
     void settleUnanswered(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
         for (int from = 0; from < settlements.size(); from += MESSAGES_MAX) {
-            var unused = settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX)));
+            var unused =
+                    settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX)));
         }
     }
 

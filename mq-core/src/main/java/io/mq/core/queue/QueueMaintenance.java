@@ -84,7 +84,9 @@ public final class QueueMaintenance {
                         .filter(topic -> partition.partition() < topic.partitions()
                                 && context.host().leads(topic, partition.partition()))
                         .ifPresent(topic -> tasks.start(
-                                "scheduled publishing", partition, () -> new DueMessages(context, topic, partition).publish())));
+                                "scheduled publishing",
+                                partition,
+                                () -> new DueMessages(context, topic, partition).publish())));
     }
 
     private boolean wantsFirstRead(String group, PartitionId partition) {

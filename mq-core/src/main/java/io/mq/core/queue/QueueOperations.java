@@ -7,8 +7,8 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -92,10 +92,15 @@ public final class QueueOperations {
      * returns their number.
      */
     CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
-        return settle(topic, group, messages, state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
+        return settle(
+                topic,
+                group,
+                messages,
+                state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
     }
 
-    private CompletableFuture<Integer> settle(String topicName, String group, List<MessagePlace> messages, SettlementAction action) {
+    private CompletableFuture<Integer> settle(
+            String topicName, String group, List<MessagePlace> messages, SettlementAction action) {
         Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()

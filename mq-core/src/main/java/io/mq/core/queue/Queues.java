@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
@@ -194,8 +194,9 @@ public final class Queues {
                 .filter(state -> state.settings(group).isQueue())
                 .flatMap(state -> state.backlog(group, topic, partition))
                 .map(backlog -> QueueStatistics.countsOf(context, backlog))
-                .map(counts ->
-                        QueueStatistics.UNSETTLED.stream().mapToLong(counts::get).sum());
+                .map(counts -> QueueStatistics.UNSETTLED.stream()
+                        .mapToLong(counts::get)
+                        .sum());
     }
 
     /** Returns the node-wide queue problems for the health check. */

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -103,8 +103,12 @@ final class Settler {
     private boolean keepsReason(Topic topic, QueueId queue, MessageSettlement settlement, StateMemory.Claim claim) {
         SettlementAction action = settlement.action();
         return !settlement.reason().isEmpty()
-                && (action == SettlementAction.NACK || action == SettlementAction.REJECT || action == SettlementAction.PARK)
-                && claim.tryAddReason(settlement.reason(), action == SettlementAction.NACK && !isLastAttempt(topic, queue, settlement));
+                && (action == SettlementAction.NACK
+                        || action == SettlementAction.REJECT
+                        || action == SettlementAction.PARK)
+                && claim.tryAddReason(
+                        settlement.reason(),
+                        action == SettlementAction.NACK && !isLastAttempt(topic, queue, settlement));
     }
 
     private boolean isLastAttempt(Topic topic, QueueId queue, MessageSettlement settlement) {
@@ -125,8 +129,8 @@ final class Settler {
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
                 .filter(backlog -> states.contains(Optional.of(DeliveryState.DEAD)))
-                .map(backlog ->
-                        context.readAndSubmit(() -> copier.writeDeadLetters(topic, backlog)).handle((done, failure) -> states))
+                .map(backlog -> context.readAndSubmit(() -> copier.writeDeadLetters(topic, backlog))
+                        .handle((done, failure) -> states))
                 .orElseGet(() -> CompletableFuture.completedFuture(states));
     }
 

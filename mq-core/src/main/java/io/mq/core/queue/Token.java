@@ -31,7 +31,8 @@ record Token(PartitionId partition, long offset, long leaseId) {
     }
 
     private static BrokerException foreignTo(Topic topic) {
-        return Bounds.invalid("token", "must be the token of a message received from topic '%s'".formatted(topic.name()));
+        return Bounds.invalid(
+                "token", "must be the token of a message received from topic '%s'".formatted(topic.name()));
     }
 
     @Override

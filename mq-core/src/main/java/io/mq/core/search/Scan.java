@@ -82,7 +82,8 @@ final class Scan {
      */
     Cursor advance(Cursor cursor) {
         long beginNanos = context.nanoClock().getAsLong() - spentNanos;
-        DeliveryFilter deliveryFilter = DeliveryFilter.of(state, topic, "", context.clock().millis());
+        DeliveryFilter deliveryFilter =
+                DeliveryFilter.of(state, topic, "", context.clock().millis());
         List<PartitionWalk> walks = IntStream.range(0, cursor.ranges().size())
                 .mapToObj(partition -> walk(cursor, partition))
                 .toList();
@@ -139,7 +140,8 @@ final class Scan {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
             Record record = RecordCodec.decodeCompactly(encoded);
-            if (query.criteria().areMetBy(record, batch.appendTimeMillis()) && deliveryFilter.admits(batch, encoded, 1)) {
+            if (query.criteria().areMetBy(record, batch.appendTimeMillis())
+                    && deliveryFilter.admits(batch, encoded, 1)) {
                 keep(place, batch, record);
             }
         } catch (InvalidBatchException e) {

@@ -119,7 +119,8 @@ public final class Searches {
         requireServing();
         CompletableFuture<Void> upToDate = caughtUp.get();
         if (!permits.tryAcquire()) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
+            throw BrokerException.of(
+                            Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
                     .retryAfter(Duration.ofSeconds(1));
         }
         return upToDate.thenComposeAsync(done -> work.apply(topicOf(query)), executor)

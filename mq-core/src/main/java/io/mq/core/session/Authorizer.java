@@ -1,11 +1,11 @@
 package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permissions;
 import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.TopicScope;
@@ -84,7 +84,9 @@ public final class Authorizer {
      * detect a revoked permission.
      */
     Authorizer longLived() {
-        return identity == null ? this : new Authorizer(identity, policy, clock, refusals, ConcurrentHashMap.newKeySet());
+        return identity == null
+                ? this
+                : new Authorizer(identity, policy, clock, refusals, ConcurrentHashMap.newKeySet());
     }
 
     private Known known() {

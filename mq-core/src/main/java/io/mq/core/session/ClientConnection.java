@@ -27,7 +27,9 @@ public final class ClientConnection {
             return;
         }
         if (user.connections().getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
-            throw QuotaLimit.CONNECTIONS.exceeded(max, "close or share a connection").retryAfter(RETRY);
+            throw QuotaLimit.CONNECTIONS
+                    .exceeded(max, "close or share a connection")
+                    .retryAfter(RETRY);
         }
         users.add(user);
     }

@@ -13,7 +13,10 @@ import java.util.Optional;
  * @param forwardedCaller the value of {@link ForwardedCaller#HEADER}, which is untrusted because any client can send it
  */
 public record Credentials(
-        Optional<String> authorization, List<X509Certificate> certificates, String address, Optional<String> forwardedCaller) {
+        Optional<String> authorization,
+        List<X509Certificate> certificates,
+        String address,
+        Optional<String> forwardedCaller) {
 
     /** Enough for a JWT with 600 group ids; Microsoft Entra puts at most 200 into a token. */
     static final int AUTHORIZATION_CHARS_MAX = 32 << 10;

@@ -119,9 +119,10 @@ final class GroupAccess {
         List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
         GroupSettings before = found.map(GroupDescription::settings).orElse(GroupSettings.DEFAULTS);
         GroupSettings after = before.with(change);
-        boolean consumesAll = topics.stream().allMatch(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic));
-        boolean mayFilter =
-                consumesAll && authorizer.operations(Kind.TOPIC, Optional.empty()).contains(Operation.CONSUME);
+        boolean consumesAll =
+                topics.stream().allMatch(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic));
+        boolean mayFilter = consumesAll
+                && authorizer.operations(Kind.TOPIC, Optional.empty()).contains(Operation.CONSUME);
         boolean isNewFilter = !after.filter().equals(before.filter());
         if (isNewFilter && !mayFilter) {
             throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");

@@ -181,7 +181,10 @@ final class PasswordChecks {
             isStoreFailing = false;
             return found;
         } catch (RuntimeException e) {
-            LOG.log(isStoreFailing ? Level.DEBUG : Level.WARNING, "An identity store failed; its users cannot authenticate", e);
+            LOG.log(
+                    isStoreFailing ? Level.DEBUG : Level.WARNING,
+                    "An identity store failed; its users cannot authenticate",
+                    e);
             isStoreFailing = true;
             return Optional.empty();
         }

@@ -13,11 +13,11 @@ import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.Explanation;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.Membership;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.RedriveRequest;
@@ -63,7 +63,11 @@ public final class QueueSession {
 
     private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
         return session.trail()
-                .change(authorizer.caller().name(), action, Resource.group(group).toString(), change);
+                .change(
+                        authorizer.caller().name(),
+                        action,
+                        Resource.group(group).toString(),
+                        change);
     }
 
     private <T> CompletableFuture<T> move(

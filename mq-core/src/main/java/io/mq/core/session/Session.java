@@ -5,22 +5,22 @@ import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
-import io.mq.core.broker.publish.BatchPublisher.Start;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.fetch.FetchedBatches;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.group.StuckReaders;
+import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.broker.publish.BatchPublisher.Start;
+import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
-import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.topic.Shredded;
-import io.mq.core.broker.group.TopicSeekResult;
-import io.mq.core.broker.group.StuckReaders;
 import io.mq.core.broker.topic.TopicDescription;
-import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.CreateTopicCommand.Created;
@@ -89,7 +89,9 @@ public final class Session {
     <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         check.run();
         requireConsumeQuota();
-        return authorizer == Authorizer.FREE ? call.get() : sessions.waitingCalls().guard(call.get(), check, discard);
+        return authorizer == Authorizer.FREE
+                ? call.get()
+                : sessions.waitingCalls().guard(call.get(), check, discard);
     }
 
     /** Runs a read that fails if the caller lacks or loses the permission to consume the topic. */
@@ -132,7 +134,9 @@ public final class Session {
      * authentication is off.
      */
     public Optional<String> forwardedCaller() {
-        return sessions.isOn() ? Optional.of(ForwardedCaller.encode(authorizer.identity(), trail.address())) : Optional.empty();
+        return sessions.isOn()
+                ? Optional.of(ForwardedCaller.encode(authorizer.identity(), trail.address()))
+                : Optional.empty();
     }
 
     /** Requires an authenticated caller, for operations that need no particular permission. */

@@ -2,8 +2,8 @@ package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
@@ -205,8 +205,10 @@ public final class Sessions {
     private CompletableFuture<Session> signInAsGiven(Credentials credentials) {
         if (isFromNode(credentials)) {
             // A node calls either on behalf of a client or anonymously. The name in its certificate is not a user name.
-            return CompletableFuture.completedFuture(
-                    credentials.forwardedCaller().map(this::ofForwarded).orElseGet(() -> ofNobody(credentials.address())));
+            return CompletableFuture.completedFuture(credentials
+                    .forwardedCaller()
+                    .map(this::ofForwarded)
+                    .orElseGet(() -> ofNobody(credentials.address())));
         }
         if (credentials.areNone()) {
             if (mode == SignIn.OPTIONAL) {
@@ -298,7 +300,8 @@ public final class Sessions {
         if (!isOn()) {
             return session;
         }
-        Session opened = new Session(this, broker, session.authorizer().longLived(), session.trail(), session.account());
+        Session opened =
+                new Session(this, broker, session.authorizer().longLived(), session.trail(), session.account());
         longLived.put(opened, end);
         return opened;
     }

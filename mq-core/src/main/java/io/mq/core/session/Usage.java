@@ -1,7 +1,7 @@
 package io.mq.core.session;
 
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;

@@ -71,7 +71,8 @@ public final class AccessState implements StatePart {
         if (entry.key().type() != AccessEntry.Type.TOKEN) {
             return;
         }
-        AccessEntry.Key owner = new AccessEntry.Key(AccessEntry.Type.USER, AccessToken.of(entry).owner());
+        AccessEntry.Key owner =
+                new AccessEntry.Key(AccessEntry.Type.USER, AccessToken.of(entry).owner());
         if (!policy.contains(owner)) {
             throw refused(Reason.USER_NOT_FOUND, owner, "does not exist");
         }

@@ -28,8 +28,8 @@ final class CommandHandlers {
     void requireComplete() {
         for (CommandType type : CommandType.values()) {
             if (!byCommand.containsKey(type.command())) {
-                throw new IllegalStateException(
-                        "no part of the state has a handler for " + type.command().getSimpleName());
+                throw new IllegalStateException("no part of the state has a handler for "
+                        + type.command().getSimpleName());
             }
         }
     }

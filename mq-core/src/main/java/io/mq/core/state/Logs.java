@@ -161,7 +161,8 @@ public final class Logs implements StatePart {
             RecordBatch batch = require(command.partition()).readPlaced(command.header());
             return append(new AppendCommand(command.partition(), batch));
         } catch (BrokerException e) {
-            throw new IllegalStateException("a journaled append that was written directly to its segment is now rejected", e);
+            throw new IllegalStateException(
+                    "a journaled append that was written directly to its segment is now rejected", e);
         }
     }
 

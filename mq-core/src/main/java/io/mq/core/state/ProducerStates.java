@@ -150,7 +150,9 @@ public final class ProducerStates implements StatePart {
         for (PartitionId partition : sequences.partitions(producerId, topicId)) {
             next.put(
                     partition.partition(),
-                    sequences.find(new ProducerSequences.Key(producerId, partition)).nextSequence());
+                    sequences
+                            .find(new ProducerSequences.Key(producerId, partition))
+                            .nextSequence());
         }
         return next;
     }
@@ -164,7 +166,9 @@ public final class ProducerStates implements StatePart {
      */
     OptionalLong findDuplicate(PartitionId partition, RecordBatch batch) {
         requireCurrent(batch);
-        return sequences.find(new ProducerSequences.Key(batch.producerId(), partition)).findDuplicate(batch);
+        return sequences
+                .find(new ProducerSequences.Key(batch.producerId(), partition))
+                .findDuplicate(batch);
     }
 
     private void requireCurrent(RecordBatch batch) {

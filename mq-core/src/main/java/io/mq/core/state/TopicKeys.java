@@ -1,7 +1,7 @@
 package io.mq.core.state;
 
-import io.mq.batch.RecordBatch;
 import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
@@ -84,8 +84,7 @@ public final class TopicKeys implements StatePart {
         }
         TopicKey key = byId.get(EncryptedBatch.keyId(batch));
         if (key == null || key.topicId() != topicId) {
-            throw BrokerException.notLeading(
-                    "the topic's new key was not committed, so nothing was stored; retry");
+            throw BrokerException.notLeading("the topic's new key was not committed, so nothing was stored; retry");
         }
     }
 

@@ -190,7 +190,8 @@ public final class SegmentLog {
             throw new CorruptFileException(
                     segment.file(),
                     segment.reserved(),
-                    "the journal has the batch of offset %d here, but the log expects offset %d".formatted(baseOffset, appended));
+                    "the journal has the batch of offset %d here, but the log expects offset %d"
+                            .formatted(baseOffset, appended));
         }
         return segment.readPlaced(header);
     }

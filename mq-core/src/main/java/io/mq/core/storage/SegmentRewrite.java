@@ -122,7 +122,9 @@ public final class SegmentRewrite implements Closeable {
             RecordBatch batch = RecordBatch.wrap(scanner.batch());
             if (batch.damage().isPresent() || batch.baseOffset() != next) {
                 throw new CorruptFileException(
-                        path, scanner.position(), "batch of offset %d expected in the rewritten segment".formatted(next));
+                        path,
+                        scanner.position(),
+                        "batch of offset %d expected in the rewritten segment".formatted(next));
             }
             next = batch.nextOffset();
         }

@@ -33,7 +33,9 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     static Identity of(CertificateFile certificates, CertificateFile keys) {
         if (keys.keys().size() != 1) {
             throw keys.file()
-                    .bad("holds %d private keys".formatted(keys.keys().size()), "provide exactly one, matching the certificate");
+                    .bad(
+                            "holds %d private keys".formatted(keys.keys().size()),
+                            "provide exactly one, matching the certificate");
         }
         PrivateKey key = keys.keys().get(0);
         List<X509Certificate> others = new ArrayList<>(certificates.shown());

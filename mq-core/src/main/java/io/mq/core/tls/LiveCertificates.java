@@ -128,7 +128,11 @@ public final class LiveCertificates {
         } catch (StartupException e) {
             pending = null;
             refusal = Optional.of(e.getMessage());
-            LOG.log(Level.WARNING, "The certificate of {0} was not reloaded, and the previous one stays in use: {1}", setting, e.getMessage());
+            LOG.log(
+                    Level.WARNING,
+                    "The certificate of {0} was not reloaded, and the previous one stays in use: {1}",
+                    setting,
+                    e.getMessage());
         }
         if (pending != null && pending.isValidAt(now)) {
             renew(pending, now);

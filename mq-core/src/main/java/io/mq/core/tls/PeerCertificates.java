@@ -59,7 +59,10 @@ public final class PeerCertificates {
         try {
             forNodes.get().trustManager().checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
         } catch (CertificateException e) {
-            remember(others, chain, new CachedValidation(authorities, clock.instant().plus(NEGATIVE_CACHE_TTL)));
+            remember(
+                    others,
+                    chain,
+                    new CachedValidation(authorities, clock.instant().plus(NEGATIVE_CACHE_TTL)));
             return false;
         }
         remember(known, chain.get(0), new CachedValidation(authorities, end(chain)));

@@ -72,7 +72,8 @@ final class PrivateKeys {
                 case "EC PRIVATE KEY" -> decode(framed(elliptic(block, all), block.contents()));
                 case "ENCRYPTED PRIVATE KEY" -> decode(decrypt(block.contents(), password));
                 default ->
-                    throw new UnusableKeyException("has a key of an unsupported type, " + block.label(), CONVERT_ADVICE, null);
+                    throw new UnusableKeyException(
+                            "has a key of an unsupported type, " + block.label(), CONVERT_ADVICE, null);
             };
         } catch (IllegalArgumentException e) {
             throw new UnusableKeyException("has a damaged private key", "copy the file again", e);
@@ -110,7 +111,9 @@ final class PrivateKeys {
     private static byte[] decrypt(byte[] contents, Optional<char[]> password) throws UnusableKeyException {
         if (password.isEmpty()) {
             throw new UnusableKeyException(
-                    "has an encrypted key, but no password file is set", "specify a password file, or use an unencrypted key", null);
+                    "has an encrypted key, but no password file is set",
+                    "specify a password file, or use an unencrypted key",
+                    null);
         }
         try {
             EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(contents);
@@ -133,7 +136,9 @@ final class PrivateKeys {
                     e);
         } catch (IOException | GeneralSecurityException e) {
             throw new UnusableKeyException(
-                    "has a key that cannot be decrypted with the given password", "specify a file with the correct password", e);
+                    "has a key that cannot be decrypted with the given password",
+                    "specify a file with the correct password",
+                    e);
         }
     }
 

@@ -1,8 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.fetch.Fetched;
-import io.mq.core.broker.publish.Published;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

@@ -1,14 +1,13 @@
 package io.mq.core.broker;
 
+import io.mq.batch.Record;
+import io.mq.batch.Records;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.shard.BrokerPlatform;
-
-import io.mq.batch.Record;
-import io.mq.batch.Records;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.Configuration;

@@ -1,18 +1,17 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.fetch.Fetched;
-import io.mq.core.broker.metrics.TopicCounters;
-import io.mq.core.broker.publish.Durability;
-import io.mq.core.broker.publish.PublishRequest;
-import io.mq.core.broker.publish.Published;
-import io.mq.core.broker.topic.TopicDescription;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record.Header;
 import io.mq.batch.Records;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;

@@ -1,9 +1,8 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.group.SeekRequest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;

@@ -1,11 +1,10 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.metrics.BrokerListener;
-import io.mq.core.broker.shard.BrokerPlatform;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;

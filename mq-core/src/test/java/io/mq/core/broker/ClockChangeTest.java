@@ -1,14 +1,13 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.broker.publish.ProducerOpenRequest;
-import io.mq.core.broker.publish.Published;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscription;

@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.publish.Published;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -10,6 +8,7 @@ import io.mq.batch.CompressedDamage;
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.TopicConfig;

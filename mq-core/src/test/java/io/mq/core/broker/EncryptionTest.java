@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.topic.Shredded;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -13,6 +11,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.core.broker.topic.Shredded;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.delivery.PartitionSlice;

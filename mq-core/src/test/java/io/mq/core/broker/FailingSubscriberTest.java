@@ -1,13 +1,12 @@
 package io.mq.core.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.ShardDataFixture;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.config.Configuration;
 import io.mq.core.delivery.Delivery;

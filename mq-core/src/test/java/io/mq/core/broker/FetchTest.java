@@ -1,12 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.fetch.Fetched;
-import io.mq.core.broker.fetch.MessageFetcher;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

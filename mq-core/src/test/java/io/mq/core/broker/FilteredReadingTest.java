@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.fetch.Fetched;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +9,7 @@ import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Records;
+import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;

@@ -1,14 +1,13 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.group.Groups;
-import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.broker.metrics.BrokerListener;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;

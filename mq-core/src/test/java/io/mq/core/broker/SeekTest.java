@@ -1,12 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.group.Groups;
-import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.broker.publish.Published;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;

@@ -1,12 +1,11 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.topic.Topics;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
+import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;

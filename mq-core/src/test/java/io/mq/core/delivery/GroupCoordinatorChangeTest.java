@@ -73,8 +73,8 @@ class GroupCoordinatorChangeTest {
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         FetchSession fetchSession = coordinator.openFetchSession(
                 request("any"), OptionalInt.empty(), subscriber, () -> CompletableFuture.completedFuture(null));
-        member.held.forEach(
-                (partition, generation) -> fetchSession.start(new FetchSession.PartitionFetch(partition, generation, 0, List.of(), next -> {})));
+        member.held.forEach((partition, generation) ->
+                fetchSession.start(new FetchSession.PartitionFetch(partition, generation, 0, List.of(), next -> {})));
         executor.runAll();
         return subscriber;
     }

@@ -164,7 +164,8 @@ class GroupHandoverTest {
             for (int partition = 0; partition < scenario.topic.partitions(); partition++) {
                 int number = partition;
                 long end = scenario.fixture.log(scenario.topic, partition).end();
-                assertThat(IntStream.range(0, (int) end).filter(o -> !scenario.deliveries.containsKey(number + ":" + o)))
+                assertThat(IntStream.range(0, (int) end)
+                                .filter(o -> !scenario.deliveries.containsKey(number + ":" + o)))
                         .as("offsets of partition %d that nobody was sent", partition)
                         .isEmpty();
             }

@@ -36,7 +36,8 @@ class StickyAssignorTest {
 
     @Test
     void nobodyOwnsAnythingInAGroupWithoutMembers() {
-        assertThat(StickyAssignor.balance(List.<String>of(), 4, Map.of(0, "gone"))).isEmpty();
+        assertThat(StickyAssignor.balance(List.<String>of(), 4, Map.of(0, "gone")))
+                .isEmpty();
     }
 
     @Test

@@ -103,7 +103,9 @@ class FileJournalTest {
                     .toList();
             submitBehindOne(journal, large).forEach(CompletableFuture::join);
         }
-        assertThat(groupCommits).hasSize(1 + 40 / 3 + 1).allMatch(groupCommit -> groupCommit.bytes <= GROUP_COMMIT_BYTES_MAX);
+        assertThat(groupCommits)
+                .hasSize(1 + 40 / 3 + 1)
+                .allMatch(groupCommit -> groupCommit.bytes <= GROUP_COMMIT_BYTES_MAX);
     }
 
     @Test

@@ -77,6 +77,8 @@ class GroupCommitTest {
     void groupCommitTakesNoMoreThanItsBoundUnlessItIsTheFirst() {
         assertThat(groupCommit.add(append(5_000))).isTrue();
         assertThat(groupCommit.add(append(1))).isFalse();
-        assertThat(groupCommit.blockBytes()).isGreaterThan(5_000).isEqualTo(JournalBlock.padded(groupCommit.blockBytes()));
+        assertThat(groupCommit.blockBytes())
+                .isGreaterThan(5_000)
+                .isEqualTo(JournalBlock.padded(groupCommit.blockBytes()));
     }
 }

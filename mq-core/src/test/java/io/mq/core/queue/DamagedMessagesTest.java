@@ -122,7 +122,8 @@ class DamagedMessagesTest extends QueueFixture {
 
                     @Override
                     public void take(LeasedBatch leasedBatch) {
-                        var unused = leasedBatch.open()
+                        var unused = leasedBatch
+                                .open()
                                 .whenComplete((messages, failure) -> received.addAll(
                                         failure == null ? texts(messages) : List.of(failure.toString())));
                     }

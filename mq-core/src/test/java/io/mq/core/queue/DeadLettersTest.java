@@ -123,7 +123,8 @@ class DeadLettersTest extends QueueFixture {
 
     private SegmentLog kept() {
         StateView state = queues().state();
-        return state.log(state.requireTopic(TOPIC).partition(0).side(SideLogKind.KEPT)).orElseThrow();
+        return state.log(state.requireTopic(TOPIC).partition(0).side(SideLogKind.KEPT))
+                .orElseThrow();
     }
 
     private void outliveRetention() {
@@ -315,13 +316,16 @@ class DeadLettersTest extends QueueFixture {
     void deadLetterTopicThatLiesElsewhereGetsAPartitionInEachShardOfItsTopic() {
         for (int partitions = 1; partitions < 8; partitions++) {
             Topic origin = new Topic(1, TOPIC, partitions, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3);
-            Topic deadLetters = new Topic(2, DEAD_LETTERS, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3).mirroring(origin);
+            Topic deadLetters =
+                    new Topic(2, DEAD_LETTERS, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3).mirroring(origin);
 
             assertThat(deadLetters.shardOf(0)).isEqualTo(2);
             assertThat(deadLetters.mirroring(origin)).isEqualTo(deadLetters);
             assertThat(IntStream.range(0, partitions))
-                    .allMatch(i -> deadLetters.shardOf(
-                                    deadLetters.counterpart(origin, i).orElseThrow().partition())
+                    .allMatch(i -> deadLetters.shardOf(deadLetters
+                                    .counterpart(origin, i)
+                                    .orElseThrow()
+                                    .partition())
                             == origin.shardOf(i));
         }
     }

@@ -129,7 +129,10 @@ class StateMemoryTest extends QueueFixture {
 
         List<LeasedMessage> first = receive(10);
         assertThat(receive(10)).isEmpty();
-        assertThat(statistics().pauses()).singleElement().asString().contains("when its 10 leased messages are settled");
+        assertThat(statistics().pauses())
+                .singleElement()
+                .asString()
+                .contains("when its 10 leased messages are settled");
         settle(first, Action.ACK);
         await().atMost(MANY_STEPS).until(() -> {
             settle(receive(1_000), Action.ACK);

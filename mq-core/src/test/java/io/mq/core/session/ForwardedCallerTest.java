@@ -20,7 +20,8 @@ class ForwardedCallerTest {
                 new Identity.Certified("orders", Instant.ofEpochMilli(7)),
                 named,
                 Identity.ofName("x", Set.of(), Instant.EPOCH))) {
-            assertThat(ForwardedCaller.decode(ForwardedCaller.encode(identity, "::1"))).isEqualTo(new ForwardedCaller(identity, "::1"));
+            assertThat(ForwardedCaller.decode(ForwardedCaller.encode(identity, "::1")))
+                    .isEqualTo(new ForwardedCaller(identity, "::1"));
         }
         assertThat(ForwardedCaller.decode(ForwardedCaller.encode(Identity.ofPassword("alice", "hash"), ""))
                         .identity())

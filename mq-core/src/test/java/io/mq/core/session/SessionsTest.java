@@ -7,11 +7,11 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.Subject;
@@ -301,14 +301,16 @@ class SessionsTest {
     void callerStaysTheSameWhereANodePassesACallOn() throws Exception {
         Session alice = signIn(basic("alice", "secret"));
         X509Certificate node = anyCertificate();
-        Credentials forwardedCaller = new Credentials(Optional.empty(), List.of(node), "192.0.2.9", alice.forwardedCaller());
+        Credentials forwardedCaller =
+                new Credentials(Optional.empty(), List.of(node), "192.0.2.9", alice.forwardedCaller());
         Session there = sessions.signIn(forwardedCaller).join();
         assertThat(there.authorizer().caller()).isEqualTo(alice.authorizer().caller());
         assertRefused(Reason.PERMISSION_DENIED, () -> there.deleteTopic("orders"));
         assertThat(events).extracting(Audit.Event::address).containsExactly("192.0.2.1");
 
         Credentials itself = new Credentials(Optional.empty(), List.of(node), "192.0.2.9");
-        assertThat(sessions.signIn(itself).join().authorizer().caller().isKnown()).isFalse();
+        assertThat(sessions.signIn(itself).join().authorizer().caller().isKnown())
+                .isFalse();
 
         Credentials pretended = new Credentials(Optional.empty(), List.of(), "192.0.2.9", alice.forwardedCaller());
         Session stranger = sessions.signIn(pretended).join();
@@ -410,7 +412,9 @@ class SessionsTest {
                 new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", alice.forwardedCaller());
 
         sessions.admit(
-                new ClientConnection(), forwardedCaller, sessions.signIn(forwardedCaller).join());
+                new ClientConnection(),
+                forwardedCaller,
+                sessions.signIn(forwardedCaller).join());
 
         assertThat(alice.account().connections()).hasValue(0);
     }
@@ -442,7 +446,8 @@ class SessionsTest {
                     sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
         }
 
-        assertThat(signIn(basic("alice", "secret")).authorizer().caller().name()).isEqualTo("alice");
+        assertThat(signIn(basic("alice", "secret")).authorizer().caller().name())
+                .isEqualTo("alice");
     }
 
     private Session aliceWithoutRoles() {
@@ -689,7 +694,8 @@ class SessionsTest {
         sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
         put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
 
-        assertThatThrownBy(() -> signIn("Bearer alice")).hasMessageContaining("'alice' is a local user with a password");
+        assertThatThrownBy(() -> signIn("Bearer alice"))
+                .hasMessageContaining("'alice' is a local user with a password");
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
         Session bob = signIn("Bearer bob");
         assertThat(bob.authorizer().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");

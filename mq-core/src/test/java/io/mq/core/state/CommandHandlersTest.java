@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class CommandHandlersTest {
 
-    private final CommandHandlers handlers =
-            new CommandHandlers().on(DeleteGroupCommand.class, command -> command.group().equals("g"));
+    private final CommandHandlers handlers = new CommandHandlers()
+            .on(DeleteGroupCommand.class, command -> command.group().equals("g"));
 
     @Test
     void commandIsAppliedByItsRule() throws IOException {

@@ -1,10 +1,10 @@
 package io.mq.core.state;
 
 import io.mq.batch.BatchCipher;
+import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
-import io.mq.batch.EncryptedBatch;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;

@@ -13,7 +13,8 @@ class FeatureLevelTest {
 
     @Test
     void checkpointOfANewerLevelIsRefused() {
-        StateImage newer = StateImage.EMPTY.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, FeatureLevels.NEWEST + 1L));
+        StateImage newer =
+                StateImage.EMPTY.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, FeatureLevels.NEWEST + 1L));
 
         assertThatThrownBy(() -> new FeatureLevel().load(newer))
                 .hasMessageContaining("feature level " + (FeatureLevels.NEWEST + 1))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.queue.QueueStatistics;
@@ -137,7 +137,9 @@ final class QueueModel {
         if (!applies(settlement, message)) {
             return false;
         }
-        if (message.state == DeliveryState.LEASED && settlement.action() != SettlementAction.ACK && settlement.action() != SettlementAction.RENEW) {
+        if (message.state == DeliveryState.LEASED
+                && settlement.action() != SettlementAction.ACK
+                && settlement.action() != SettlementAction.RENEW) {
             takeBackAfter(offset);
         }
         message.until = now + settlement.delay().orElseThrow().toMillis();

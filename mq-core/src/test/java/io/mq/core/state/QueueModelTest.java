@@ -26,8 +26,8 @@ import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
@@ -227,7 +227,8 @@ class QueueModelTest {
                         .isTrue();
             }
             List<MessageSettlement> acks = granted.stream()
-                    .map(each -> new MessageSettlement(each.offset(), demand.lease().id(), SettlementAction.ACK))
+                    .map(each ->
+                            new MessageSettlement(each.offset(), demand.lease().id(), SettlementAction.ACK))
                     .toList();
             tokens.addAll(acks);
             return acks;

@@ -137,13 +137,18 @@ class ClientFilesTest {
         assertRefused(
                 of(CERTIFICATE, "server.pem", KEY, "closed.key"), KEY, "encrypted key", "no password file is set");
         assertRefused(
-                of(CERTIFICATE, "server.pem", KEY, "closed.key", PASSWORD, "wrong"), KEY, "cannot be decrypted with the given password");
+                of(CERTIFICATE, "server.pem", KEY, "closed.key", PASSWORD, "wrong"),
+                KEY,
+                "cannot be decrypted with the given password");
         assertRefused(of(CERTIFICATE, "rsa.pem", KEY, "old.key", PASSWORD, "password"), KEY, "openssl pkcs8 -topk8");
         assertRefused(of(CERTIFICATE, "cut.pem", KEY, "server.key"), "cut.pem has a CERTIFICATE without its last line");
         assertRefused(of(CERTIFICATE, "damaged.pem", KEY, "server.key"), "damaged.pem has a damaged certificate");
         assertRefused(of(CERTIFICATE, "password"), "is not a PEM file", "with " + PASSWORD);
         assertRefused(of(CERTIFICATE, "absent"), "cannot be read (NoSuchFileException)");
-        assertRefused(of(CERTIFICATE, "chain.pem", KEY, "server.key", AUTHORITY, "server.key"), AUTHORITY, "no trusted certificate");
+        assertRefused(
+                of(CERTIFICATE, "chain.pem", KEY, "server.key", AUTHORITY, "server.key"),
+                AUTHORITY,
+                "no trusted certificate");
     }
 
     @Test

@@ -91,7 +91,8 @@ class NodeFilesTest {
     @Test
     void wrongPasswordIsNotShown() throws Exception {
         Path wrong = Files.writeString(directory.resolve("wrong"), "surely-not-this");
-        assertRefused(with(KEYSTORE_PASSWORD, wrong), KEYSTORE, "cannot be opened with the password in", wrong.toString());
+        assertRefused(
+                with(KEYSTORE_PASSWORD, wrong), KEYSTORE, "cannot be opened with the password in", wrong.toString());
         assertThatThrownBy(() -> TestAuthority.certificates(with(KEYSTORE_PASSWORD, wrong)))
                 .hasMessageNotContaining("surely-not-this");
     }

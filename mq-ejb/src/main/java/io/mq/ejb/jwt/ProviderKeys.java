@@ -153,8 +153,9 @@ final class ProviderKeys implements Closeable {
             problems = List.of();
             return;
         }
-        String problem = "mq.access.jwt.keys: cannot load a JWK set from %s (%s); the previously loaded keys stay in use"
-                .formatted(uri, failure.getMessage());
+        String problem =
+                "mq.access.jwt.keys: cannot load a JWK set from %s (%s); the previously loaded keys stay in use"
+                        .formatted(uri, failure.getMessage());
         if (problems.isEmpty()) {
             LOG.log(Level.WARNING, problem);
         }

@@ -40,14 +40,14 @@ public final class BrokerMetrics implements BrokerListener {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
-    private final Histogram publishSeconds =
-            histogram("mq_publish", "Time from a message's arrival at the broker to its acknowledgement.", FORCE_SECONDS);
+    private final Histogram publishSeconds = histogram(
+            "mq_publish", "Time from a message's arrival at the broker to its acknowledgement.", FORCE_SECONDS);
 
     private final Histogram deliverySeconds =
             histogram("mq_delivery", "Age of the oldest message in each delivery to a consumer.", DELIVERY_SECONDS);
 
-    private final Histogram forceSeconds = histogram(
-            "mq_journal_force", "Fsync time of one group commit of the journal.", FORCE_SECONDS);
+    private final Histogram forceSeconds =
+            histogram("mq_journal_force", "Fsync time of one group commit of the journal.", FORCE_SECONDS);
 
     private final Histogram commitSeconds = histogram(
             "mq_journal_commit",
@@ -62,7 +62,8 @@ public final class BrokerMetrics implements BrokerListener {
     private final Counter journalBytes = counter("mq_journal_bytes", "Bytes written to the journal.");
 
     private final Counter placedBytes = counter(
-            "mq_journal_placed_bytes", "Bytes of large batches fsynced directly to their segments instead of the journal.");
+            "mq_journal_placed_bytes",
+            "Bytes of large batches fsynced directly to their segments instead of the journal.");
 
     public BrokerMetrics() {
         JvmMetrics.builder().register(registry);
@@ -93,10 +94,7 @@ public final class BrokerMetrics implements BrokerListener {
      */
     public void addCertificatesOf(NodeTls tls) {
         tls.forClients().ifPresent(shown -> {
-            timestamp(
-                    "mq_certificate_expiry_timestamp_seconds",
-                    "Expiry time of the server certificate.",
-                    shown::end);
+            timestamp("mq_certificate_expiry_timestamp_seconds", "Expiry time of the server certificate.", shown::end);
             timestamp(
                     "mq_certificate_renewal_due_timestamp_seconds",
                     "Time at which the server certificate is due for renewal.",
@@ -120,10 +118,17 @@ public final class BrokerMetrics implements BrokerListener {
     /** Registers the authentication, authorization and per-user traffic metrics. */
     public void addSignInsOf(Sessions sessions) {
         SignInMetrics statistics = sessions.metrics();
-        counter("mq_anonymous_calls", "Calls without credentials while sign-in is optional.", statistics::anonymousCalls);
+        counter(
+                "mq_anonymous_calls",
+                "Calls without credentials while sign-in is optional.",
+                statistics::anonymousCalls);
         counter("mq_failed_sign_ins", "Calls whose credentials were rejected.", statistics::failures);
         counter("mq_refused_operations", "Operations denied by access control.", statistics::refusals);
-        perUser("mq_user_published_bytes", "Bytes that a user has published to this node.", sessions, Account::published);
+        perUser(
+                "mq_user_published_bytes",
+                "Bytes that a user has published to this node.",
+                sessions,
+                Account::published);
         perUser("mq_user_consumed_bytes", "Bytes that a user has read from this node.", sessions, Account::consumed);
     }
 

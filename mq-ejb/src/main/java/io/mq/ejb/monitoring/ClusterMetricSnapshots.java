@@ -26,7 +26,10 @@ final class ClusterMetricSnapshots {
                         "Expiry time of this node's cluster certificate, in seconds since 1970.",
                         (double) end.getEpochSecond())));
         all.add(gauge(
-                "mq_shard_leader", "1 if this node leads the shard.", shards, shard -> shard.role() == Role.LEADER ? 1 : 0));
+                "mq_shard_leader",
+                "1 if this node leads the shard.",
+                shards,
+                shard -> shard.role() == Role.LEADER ? 1 : 0));
         all.add(roles(shards));
         all.add(gauge("mq_shard_term", "The Raft term of this node's replica.", shards, Shard::term));
         all.add(lags(shards));
@@ -40,17 +43,17 @@ final class ClusterMetricSnapshots {
                 "The Raft index at which this replica differs from another and no majority agrees with it; 0 if there is none.",
                 shards,
                 Shard::mismatchIndex));
-        all.add(counter("mq_shard_elections", "New Raft terms, from elections and leadership transfers.", shards, Shard::elections));
+        all.add(counter(
+                "mq_shard_elections",
+                "New Raft terms, from elections and leadership transfers.",
+                shards,
+                Shard::elections));
         all.add(counter(
                 "mq_shard_snapshots_received",
                 "Snapshots fetched from other nodes.",
                 shards,
                 Shard::snapshotsReceived));
-        all.add(counter(
-                "mq_shard_snapshots_failed",
-                "Failed snapshot fetches.",
-                shards,
-                Shard::snapshotsFailed));
+        all.add(counter("mq_shard_snapshots_failed", "Failed snapshot fetches.", shards, Shard::snapshotsFailed));
         all.add(counter(
                 "mq_shard_snapshot_received_bytes",
                 "Bytes of snapshots fetched from other nodes.",
@@ -96,7 +99,8 @@ final class ClusterMetricSnapshots {
     }
 
     private static CounterSnapshot counter(String name, String help, List<Shard> shards, ToLongFunction<Shard> value) {
-        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
+        CounterSnapshot.Builder counter =
+                CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
         shards.forEach(shard -> counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                 .labels(labelsOf(shard))
                 .value((double) value.applyAsLong(shard))

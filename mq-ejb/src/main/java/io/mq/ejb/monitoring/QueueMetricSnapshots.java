@@ -13,8 +13,7 @@ final class QueueMetricSnapshots {
             gauge("mq_queue_messages", "Messages of a queue group, by their state.");
     private final GaugeSnapshot.Builder oldest =
             gauge("mq_queue_oldest_age_seconds", "Age of the oldest message that is neither done nor dead.");
-    private final GaugeSnapshot.Builder bytes =
-            gauge("mq_queue_state_bytes", "Heap used by a queue group's state.");
+    private final GaugeSnapshot.Builder bytes = gauge("mq_queue_state_bytes", "Heap used by a queue group's state.");
     private final GaugeSnapshot.Builder paused =
             gauge("mq_queue_paused_partitions", "Paused partitions. The group's problems give the cause.");
     private final CounterSnapshot.Builder ended = CounterSnapshot.builder()

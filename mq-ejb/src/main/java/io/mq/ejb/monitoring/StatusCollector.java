@@ -3,11 +3,11 @@ package io.mq.ejb.monitoring;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
-import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
-import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.overview.GroupSample;
@@ -70,7 +70,8 @@ final class StatusCollector implements MultiCollector {
         all.add(gauge("mq_producers", "Idempotent producers that the node tracks.", status.producers()));
         all.add(gauge("mq_subscriptions", "Open subscriptions.", status.subscriptions()));
         all.add(gauge("mq_disk_usable_bytes", "Usable disk space.", (double) status.usableDiskBytes()));
-        all.add(gauge("mq_disk_full", "1 while publishing is refused for lack of disk space.", status.isDiskFull() ? 1 : 0));
+        all.add(gauge(
+                "mq_disk_full", "1 while publishing is refused for lack of disk space.", status.isDiskFull() ? 1 : 0));
         all.add(gauge(
                 "mq_checkpoint_age_seconds",
                 "Time since the last checkpoint completed.",
@@ -90,8 +91,7 @@ final class StatusCollector implements MultiCollector {
                 plainBytes.isPresent() ? (double) plainBytes.getAsLong() : Double.NaN));
         all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
                 encryption.formerKeys()));
-        all.add(counter(
-                "mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
+        all.add(counter("mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
         ForwardingCounters forwarded = status.counters().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
@@ -126,12 +126,20 @@ final class StatusCollector implements MultiCollector {
         all.add(topicGauge("mq_topic_messages", "Messages retained.", topics, TopicDescription::messages));
         all.add(topicGauge("mq_topic_bytes", "Bytes stored.", topics, TopicDescription::bytes));
         all.add(topicGauge(
-                "mq_topic_scheduled_messages", "Scheduled messages that are not due yet.", topics, TopicDescription::scheduled));
-        all.add(topicCounter("mq_topic_published_messages", "Messages published.", topics, TopicCounters::publishedMessages));
+                "mq_topic_scheduled_messages",
+                "Scheduled messages that are not due yet.",
+                topics,
+                TopicDescription::scheduled));
+        all.add(topicCounter(
+                "mq_topic_published_messages", "Messages published.", topics, TopicCounters::publishedMessages));
         all.add(topicCounter("mq_topic_published_bytes", "Bytes published.", topics, TopicCounters::publishedBytes));
         all.add(topicCounter(
-                "mq_topic_delivered_messages", "Messages delivered to consumers.", topics, TopicCounters::deliveredMessages));
-        all.add(topicCounter("mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicCounters::deliveredBytes));
+                "mq_topic_delivered_messages",
+                "Messages delivered to consumers.",
+                topics,
+                TopicCounters::deliveredMessages));
+        all.add(topicCounter(
+                "mq_topic_delivered_bytes", "Bytes delivered to consumers.", topics, TopicCounters::deliveredBytes));
         all.add(topicCounter(
                 "mq_topic_unreadable_messages",
                 "Messages skipped because they cannot be decoded, once per reader.",
@@ -140,8 +148,9 @@ final class StatusCollector implements MultiCollector {
     }
 
     private void addGroups(List<MetricSnapshot> all) {
-        GaugeSnapshot.Builder lag =
-                GaugeSnapshot.builder().name("mq_group_lag_messages").help("Retained messages that the group has not committed or settled.");
+        GaugeSnapshot.Builder lag = GaugeSnapshot.builder()
+                .name("mq_group_lag_messages")
+                .help("Retained messages that the group has not committed or settled.");
         GaugeSnapshot.Builder members =
                 GaugeSnapshot.builder().name("mq_group_members").help("Current members.");
         QueueMetricSnapshots queues = new QueueMetricSnapshots();
@@ -228,7 +237,8 @@ final class StatusCollector implements MultiCollector {
 
     private CounterSnapshot topicCounter(
             String name, String help, List<TopicDescription> topics, ToLongFunction<TopicCounters> value) {
-        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
+        CounterSnapshot.Builder counter =
+                CounterSnapshot.builder().name(name).help(help + " Counted since the node started.");
         for (TopicDescription topic : topics) {
             TopicCounters statistics = broker.status().counters().of(topic.topic());
             counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()

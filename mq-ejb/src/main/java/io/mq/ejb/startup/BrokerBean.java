@@ -1,11 +1,15 @@
 package io.mq.ejb.startup;
 
+import io.mq.cluster.jgroups.JGroupsPeers;
+import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.node.ClusterIdentity;
+import io.mq.cluster.node.ClusterNode;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
-import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.Exposure;
+import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
@@ -23,11 +27,7 @@ import io.mq.core.session.Sessions;
 import io.mq.core.tls.CertificateWatch;
 import io.mq.core.tls.NodeTls;
 import io.mq.ejb.audit.AuditFile;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterIdentity;
-import io.mq.cluster.node.ClusterNode;
 import io.mq.ejb.derby.DerbyCheckpointStore;
-import io.mq.cluster.jgroups.JGroupsPeers;
 import io.mq.ejb.jwt.JwtUsers;
 import io.mq.ejb.monitoring.BrokerMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

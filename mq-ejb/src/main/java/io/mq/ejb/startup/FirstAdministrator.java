@@ -1,5 +1,6 @@
 package io.mq.ejb.startup;
 
+import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.access.Role;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
@@ -10,7 +11,6 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.cluster.thread.ClusterThreads;
 import java.io.IOException;
 import java.io.Reader;
 import java.lang.System.Logger;

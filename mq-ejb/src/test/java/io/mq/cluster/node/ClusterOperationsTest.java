@@ -4,6 +4,7 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
@@ -19,7 +20,6 @@ import io.mq.core.overview.Concern;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Sampler;
-import io.mq.cluster.ratis.ShardStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -133,10 +133,11 @@ class ClusterOperationsTest {
 
     private void awaitRemoved(String nodeId) {
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(cluster.node(nodeId).clusterNode().problems())
-                        .singleElement()
-                        .asString()
-                        .contains("was removed"));
+                .untilAsserted(
+                        () -> assertThat(cluster.node(nodeId).clusterNode().problems())
+                                .singleElement()
+                                .asString()
+                                .contains("was removed"));
     }
 
     @Test
@@ -232,7 +233,8 @@ class ClusterOperationsTest {
         await().during(Duration.ofSeconds(1))
                 .atMost(SOON)
                 .until(() -> clusterNode.statistics().presentNodes() == 2
-                        && clusterNode.leadership(0)
+                        && clusterNode
+                                .leadership(0)
                                 .otherLeader()
                                 .filter(other -> other.nodeId().equals(leader))
                                 .isPresent());
@@ -312,7 +314,8 @@ class ClusterOperationsTest {
             cluster.publish("m");
             Broker groupCoordinator = cluster.leader().broker();
             if (groupCoordinator.status().subscriptions() == 0) {
-                groupCoordinator.consumers()
+                groupCoordinator
+                        .consumers()
                         .subscribe(
                                 new SubscribeRequest(
                                         "orders", "g", "c", "test", OptionalInt.empty(), StartPosition.EARLIEST),

@@ -40,8 +40,10 @@ class DivergedReplicaTest {
             NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
             cluster.publish("before");
             await().atMost(SOON).ignoreExceptions().until(() -> {
-                cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.RaiseLevel("0", FeatureLevels.NEWEST));
-                return NODES.stream().allMatch(node -> cluster.node(node).clusterNode().isMember());
+                cluster.ask(
+                        cluster.leader().clusterNode().nodeId(), new NodeRequest.RaiseLevel("0", FeatureLevels.NEWEST));
+                return NODES.stream()
+                        .allMatch(node -> cluster.node(node).clusterNode().isMember());
             });
             await().atMost(SOON).until(() -> statistics(cluster, "n3").confirmedIndex() > 0);
 

@@ -69,7 +69,8 @@ class GroupStartTest {
         return await().atMost(SOON)
                 .ignoreExceptions()
                 .until(
-                        () -> groupCoordinator().consumers()
+                        () -> groupCoordinator()
+                                .consumers()
                                 .subscribe(
                                         new SubscribeRequest("t", "g", "c", "test", OptionalInt.empty(), start),
                                         subscriber),
@@ -83,7 +84,8 @@ class GroupStartTest {
     private void publish(int partition, String payload) {
         await().atMost(SOON)
                 .ignoreExceptions()
-                .until(() -> groupCoordinator().publisher()
+                .until(() -> groupCoordinator()
+                                .publisher()
                                 .publish(new PublishRequest(
                                         "t",
                                         OptionalInt.of(partition),
@@ -109,7 +111,8 @@ class GroupStartTest {
         start(shards);
         await().atMost(SOON)
                 .ignoreExceptions()
-                .until(() -> groupCoordinator().topics()
+                .until(() -> groupCoordinator()
+                                .topics()
                                 .create("t", PARTITIONS, TopicConfig.DEFAULTS)
                                 .join()
                         != null);

@@ -68,7 +68,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                     .findFirst()
                     .ifPresentOrElse(
                             each -> each.handler.proposed(proposal, answer::complete),
-                            () -> answer.completeExceptionally(new IOException("'%s' is unreachable".formatted(nodeId))));
+                            () -> answer.completeExceptionally(
+                                    new IOException("'%s' is unreachable".formatted(nodeId))));
             return answer;
         }
 

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.core.broker.publish.BatchPublisher.Start;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.publish.BatchPublisher.Start;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
-import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.cluster.ClusterDescription.Shard;
 import io.mq.core.delivery.StartPosition;
@@ -239,7 +239,9 @@ class ShardsTest {
                         .seek(new SeekRequest("g", "grouped", OptionalInt.empty(), StartPosition.EARLIEST, false)))
                 .succeedsWithin(SOON)
                 .satisfies(sought -> assertThat(sought).hasSize(PARTITIONS));
-        assertThat(broker(groupCoordinator).groups().delete("g")).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(broker(groupCoordinator).groups().delete("g"))
+                .succeedsWithin(SOON)
+                .isEqualTo(true);
     }
 
     @Test

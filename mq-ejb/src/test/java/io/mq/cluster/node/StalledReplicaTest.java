@@ -4,12 +4,12 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.ratis.LogEnd;
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.Broker;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
-import io.mq.cluster.ratis.LogEnd;
-import io.mq.cluster.ratis.ShardStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.mq.ejb.derby;
 
 import io.mq.batch.BatchCipher;
-import io.mq.batch.RecordBatch;
 import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TopicCreator;
 import io.mq.core.access.User;
@@ -30,12 +30,12 @@ import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.MirrorTopicCommand;
 import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PaddingCommand;
@@ -47,14 +47,16 @@ import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.encryption.ConfiguredKey;
+import io.mq.core.encryption.Keyring;
+import io.mq.core.encryption.MasterKey;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.ModifiedUtf8;
 import io.mq.core.message.Names;
@@ -63,12 +65,10 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.encryption.ConfiguredKey;
-import io.mq.core.encryption.Keyring;
-import io.mq.core.encryption.MasterKey;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.ProducerSequences;
 import java.time.Duration;
@@ -126,7 +126,8 @@ final class LargestCommands {
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
 
     /** Contains the master key that the commands refer to. */
-    static final Keyring KEYRING = new Keyring(List.of(new ConfiguredKey(new PlainMasterKey(), 1, false)), new Random(1));
+    static final Keyring KEYRING =
+            new Keyring(List.of(new ConfiguredKey(new PlainMasterKey(), 1, false)), new Random(1));
 
     private static final class PlainMasterKey implements MasterKey {
 
@@ -259,7 +260,11 @@ final class LargestCommands {
                 Long.MIN_VALUE, Long.MIN_VALUE, name(), Duration.ofHours(12).toMillis());
         List<MessageSettlement> verdicts = LongStream.range(1, MESSAGES)
                 .mapToObj(offset -> new MessageSettlement(
-                        offset, lease.id(), SettlementAction.PARK, Optional.empty(), Packer.asStored(text(REASON_CHARS_MAX))))
+                        offset,
+                        lease.id(),
+                        SettlementAction.PARK,
+                        Optional.empty(),
+                        Packer.asStored(text(REASON_CHARS_MAX))))
                 .toList();
         add(
                 new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),

@@ -1,8 +1,5 @@
 package io.mq.grpc.auth;
 
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -17,6 +14,8 @@ import io.mq.core.session.Credentials;
 import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.StatusMapping;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.Certificate;
@@ -43,7 +42,8 @@ public final class AuthInterceptor implements ServerInterceptor {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The header that identifies the original caller of a forwarded call. */
-    public static final Metadata.Key<String> CALLER = Metadata.Key.of(ForwardedCaller.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> CALLER =
+            Metadata.Key.of(ForwardedCaller.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Context.Key<Session> SESSION = Context.key("session");
 

@@ -1,11 +1,10 @@
 package io.mq.grpc.auth;
 
-import io.mq.grpc.flow.OutboundFlowInterceptor;
-
 import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.mq.core.session.ClientConnection;
+import io.mq.grpc.flow.OutboundFlowInterceptor;
 import java.util.Optional;
 
 /** Attaches authentication state to each connection: a {@link ClientConnection} and a {@link ConnectionLoginThrottle}. */
@@ -13,7 +12,8 @@ public final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
 
-    private static final Attributes.Key<Optional<ConnectionLoginThrottle>> WATCH = Attributes.Key.create("mq-guess-watch");
+    private static final Attributes.Key<Optional<ConnectionLoginThrottle>> WATCH =
+            Attributes.Key.create("mq-guess-watch");
 
     private final OutboundFlowInterceptor outboundFlows;
 

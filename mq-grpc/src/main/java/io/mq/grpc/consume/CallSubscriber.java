@@ -1,14 +1,13 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.flow.ConsumerThrottle;
-import io.mq.grpc.flow.OutboundFlow;
-import io.mq.grpc.wire.RecordMessages;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.error.BrokerException;
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.Message;
 import java.util.Optional;
 import java.util.concurrent.Executor;

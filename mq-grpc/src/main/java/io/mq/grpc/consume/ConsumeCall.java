@@ -1,9 +1,8 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.wire.RawResponse;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mq.grpc.wire.RawResponse;
 import io.mq.proto.AckMode;
 import io.mq.proto.ConsumeRequest;
 import java.util.function.Supplier;

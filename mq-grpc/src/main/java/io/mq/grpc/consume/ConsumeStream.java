@@ -1,13 +1,5 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.flow.ConsumerCredit;
-import io.mq.grpc.flow.ConsumerThrottle;
-import io.mq.grpc.flow.FrameSize;
-import io.mq.grpc.flow.OutboundFlow;
-import io.mq.grpc.wire.ConsumeMessages;
-import io.mq.grpc.wire.RawResponse;
-import io.mq.grpc.wire.StatusMapping;
-
 import static io.mq.core.message.Bounds.invalid;
 
 import io.grpc.stub.ServerCallStreamObserver;
@@ -15,13 +7,20 @@ import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
-import io.mq.core.delivery.Subscription;
 import io.mq.core.delivery.SubscriberAssignment;
+import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.consume.OwnedPartitions.OwnedKey;
+import io.mq.grpc.flow.ConsumerCredit;
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.FrameSize;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.ConsumeMessages;
+import io.mq.grpc.wire.RawResponse;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -321,7 +320,10 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public void assigned(SubscriberAssignment assignment) {
             synchronized (ConsumeStream.this) {
-                owned.assigned(OwnedKey.of(assignment.topic(), assignment.partition()), assignment.generation(), assignment.position());
+                owned.assigned(
+                        OwnedKey.of(assignment.topic(), assignment.partition()),
+                        assignment.generation(),
+                        assignment.position());
                 if (!hasEnded) {
                     call.onNext(RawResponse.of(ConsumeMessages.assigned(assignment, List.of())));
                 }

@@ -1,13 +1,12 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.stub.StreamObserver;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
 import io.mq.core.session.Session;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -65,7 +64,13 @@ final class CoordinatorLink {
     private boolean hasJoined;
     private boolean isClosed;
 
-    CoordinatorLink(GroupCoordinators coordinators, Session session, ConsumeInit init, String client, EventLoop loop, Member member) {
+    CoordinatorLink(
+            GroupCoordinators coordinators,
+            Session session,
+            ConsumeInit init,
+            String client,
+            EventLoop loop,
+            Member member) {
         this.coordinators = coordinators;
         this.session = session;
         this.init = init.toBuilder().clearRejoin().build();

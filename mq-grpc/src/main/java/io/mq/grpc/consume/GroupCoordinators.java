@@ -1,9 +1,5 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.forward.Forwarding;
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.wire.RequestAddress;
-
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -12,6 +8,9 @@ import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.session.Session;
+import io.mq.grpc.forward.Forwarding;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -53,7 +52,8 @@ public final class GroupCoordinators implements Closeable {
     }
 
     /** @param callsPerConnectionMax this node's limit; other nodes are assumed to have the same limit */
-    public GroupCoordinators(Broker broker, Forwarding forwarding, EventLoops loops, ConsumeConfig config, int callsPerConnectionMax) {
+    public GroupCoordinators(
+            Broker broker, Forwarding forwarding, EventLoops loops, ConsumeConfig config, int callsPerConnectionMax) {
         this.broker = broker;
         this.forwarding = forwarding;
         this.loops = loops;
@@ -66,7 +66,8 @@ public final class GroupCoordinators implements Closeable {
     /** Selects the message source for a consumer. Must be called on the event loop of the consumer's call. */
     public MessageSource messageSource(Session session, ConsumeInit init, String client) {
         if (init.hasShard()) {
-            return new ShardMessageSource(new TopicFetchSessions(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
+            return new ShardMessageSource(
+                    new TopicFetchSessions(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
         }
         return broker.servesFetchSessions()
                 ? new ProxyMember(this, session, init, client, loops.near())

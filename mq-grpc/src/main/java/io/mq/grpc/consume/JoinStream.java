@@ -1,22 +1,21 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.wire.ConsumeMessages;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.delivery.Assignee;
 import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
-import io.mq.core.delivery.Subscription;
 import io.mq.core.delivery.SubscriberAssignment;
+import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.consume.OwnedPartitions.OwnedKey;
+import io.mq.grpc.wire.ConsumeMessages;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -105,7 +104,9 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
 
     private void handle(ConsumeRequest request) {
         ConsumeMessages.require(
-                (init == null) == request.hasInit(), "init", "must be the first request of a stream, and must be sent only once");
+                (init == null) == request.hasInit(),
+                "init",
+                "must be the first request of a stream, and must be sent only once");
         switch (request.getRequestCase()) {
             case INIT -> begin(request.getInit());
             case RELEASE -> release(request.getRelease());
@@ -136,7 +137,8 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     private void join(List<SubscribeRequest> requests) {
         Set<Integer> shards = new HashSet<>();
         for (SubscribeRequest request : requests) {
-            subscriptions.add(session.subscribe(request.with(new DeliveryRole.Assigning(rejoin(request.topic()))), this));
+            subscriptions.add(
+                    session.subscribe(request.with(new DeliveryRole.Assigning(rejoin(request.topic()))), this));
             Topic topic = session.consumedTopic(request.topic());
             IntStream.range(0, topic.partitions()).map(topic::shardOf).forEach(shards::add);
         }

@@ -185,7 +185,8 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
         List<DeliveryAttempts.Run> earlier = assigned.getSentBeforeList().stream()
                 .map(range -> new DeliveryAttempts.Run(range.getStartOffset(), range.getEndOffset()))
                 .toList();
-        fetchSessions.of(key.topic())
+        fetchSessions
+                .of(key.topic())
                 .start(new FetchSession.PartitionFetch(
                         key.partition(),
                         partition.generation,
@@ -205,7 +206,8 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     private void giveUp(Held partition) {
         if (!partition.isRevoked) {
             partition.isRevoked = true;
-            fetchSessions.of(partition.key.topic())
+            fetchSessions
+                    .of(partition.key.topic())
                     .stop(partition.key.partition(), () -> afterCommits(() -> release(partition)));
         }
     }

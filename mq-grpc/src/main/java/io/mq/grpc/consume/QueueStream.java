@@ -1,18 +1,17 @@
 package io.mq.grpc.consume;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership.LeaveReason;
+import io.mq.core.session.Session;
 import io.mq.grpc.flow.ConsumerCredit;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.QueueMessages;
 import io.mq.grpc.wire.RawResponse;
-
-import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.core.message.Bounds;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Membership.LeaveReason;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.session.Session;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;

@@ -1,14 +1,13 @@
 package io.mq.grpc.consume;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.session.Session;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.QueueMessages;
 import io.mq.grpc.wire.SubscribeMessages;
-
-import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.session.Session;
 import io.mq.proto.Message;
 import io.mq.proto.SubscribeRequest;
 import java.util.List;

@@ -1,13 +1,12 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.wire.ConsumeMessages;
-
 import io.mq.core.broker.group.StuckReaders;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
+import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.LargeMessage;
 import io.mq.proto.Position;
@@ -19,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * The message source for a per-shard stream. This node leads the shard and sends the partitions that the consumer
  * requests.
  */
-record ShardMessageSource(TopicFetchSessions feeds, StuckReaders stuck, String group, String client) implements MessageSource {
+record ShardMessageSource(TopicFetchSessions feeds, StuckReaders stuck, String group, String client)
+        implements MessageSource {
 
     @Override
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {

@@ -1,8 +1,5 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.wire.ConsumeMessages;
-import io.mq.grpc.wire.RequestAddress;
-
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.SubscribeRequest;
@@ -10,6 +7,8 @@ import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.session.Session;
+import io.mq.grpc.wire.ConsumeMessages;
+import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import java.util.HashMap;

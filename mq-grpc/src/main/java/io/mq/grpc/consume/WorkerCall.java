@@ -1,18 +1,17 @@
 package io.mq.grpc.consume;
 
-import io.mq.grpc.flow.ConsumerThrottle;
-import io.mq.grpc.flow.OutboundFlow;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.error.BrokerException;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.Membership;
 import io.mq.core.queue.Membership.LeaveReason;
-import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.queue.Worker;
 import io.mq.core.session.Session;
+import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.OutboundFlow;
+import io.mq.grpc.wire.StatusMapping;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
@@ -135,7 +134,8 @@ abstract class WorkerCall<A> implements Worker {
             leasedBatch.release();
             return;
         }
-        var unused = leasedBatch.open()
+        var unused = leasedBatch
+                .open()
                 .whenCompleteAsync(
                         (messages, failure) -> {
                             if (failure != null) {

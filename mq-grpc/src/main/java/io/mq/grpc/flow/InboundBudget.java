@@ -1,9 +1,5 @@
 package io.mq.grpc.flow;
 
-import io.mq.grpc.transport.EndableCall;
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -14,6 +10,9 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.grpc.transport.EndableCall;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.StatusMapping;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;

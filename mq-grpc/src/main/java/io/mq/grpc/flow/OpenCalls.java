@@ -1,7 +1,5 @@
 package io.mq.grpc.flow;
 
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.util.Set;
 import java.util.function.LongSupplier;

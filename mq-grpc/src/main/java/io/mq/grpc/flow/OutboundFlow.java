@@ -109,7 +109,8 @@ public final class OutboundFlow {
      * @param size returns the size of a response in bytes
      * @param loop the call's event loop
      */
-    public <T> CompletionStage<T> read(Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size, Executor loop) {
+    public <T> CompletionStage<T> read(
+            Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size, Executor loop) {
         // Reserve on the reading thread, so that unreserved responses do not pile up in the event loop's queue.
         return reader.get().thenCompose(response -> {
             CompletableFuture<Void> admitted = new CompletableFuture<>();

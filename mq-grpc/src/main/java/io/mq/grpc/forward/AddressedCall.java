@@ -1,14 +1,13 @@
 package io.mq.grpc.forward;
 
-import io.mq.grpc.wire.RawBytes;
-import io.mq.grpc.wire.RequestAddress;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.mq.core.broker.Broker;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestAddress;
+import io.mq.grpc.wire.StatusMapping;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 

@@ -1,9 +1,5 @@
 package io.mq.grpc.forward;
 
-import io.mq.grpc.wire.RawBytes;
-import io.mq.grpc.wire.RequestAddress;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -16,6 +12,9 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.session.Session;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestAddress;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.InputStream;
 import java.util.concurrent.Executor;

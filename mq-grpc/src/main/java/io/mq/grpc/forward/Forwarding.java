@@ -1,12 +1,5 @@
 package io.mq.grpc.forward;
 
-import io.mq.grpc.auth.AuthInterceptor;
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.transport.TlsDetection;
-import io.mq.grpc.wire.RawBytes;
-import io.mq.grpc.wire.RequestParsing;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -26,6 +19,12 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.core.tls.NodeDialing;
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.transport.TlsDetection;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RequestParsing;
+import io.mq.grpc.wire.StatusMapping;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
@@ -165,7 +164,8 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
 
     private static ServerMethodDefinition<?, ?> raw(
             ServerMethodDefinition<?, ?> method, ServerCallHandler<InputStream, InputStream> handler) {
-        return RequestParsing.of(ServerMethodDefinition.create(RawBytes.received(method.getMethodDescriptor()), handler));
+        return RequestParsing.of(
+                ServerMethodDefinition.create(RawBytes.received(method.getMethodDescriptor()), handler));
     }
 
     /**
@@ -263,8 +263,8 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
 
     /** Starts the shutdown. Rejects waiting calls, and ends forwarded streams after their outstanding responses. */
     public void endAll() {
-        StatusRuntimeException reason =
-                StatusMapping.toException(BrokerException.shuttingDown("use another node, or retry after this node restarts"));
+        StatusRuntimeException reason = StatusMapping.toException(
+                BrokerException.shuttingDown("use another node, or retry after this node restarts"));
         connections.forEach(connection -> connection.run(() -> connection.endAll(reason)));
     }
 

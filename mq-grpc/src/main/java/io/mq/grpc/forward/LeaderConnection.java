@@ -1,7 +1,5 @@
 package io.mq.grpc.forward;
 
-import io.mq.grpc.wire.StatusMapping;
-
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -15,6 +13,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.grpc.wire.StatusMapping;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;
@@ -74,9 +73,8 @@ final class LeaderConnection {
 
         /** Returns the error for a call whose connection to the leader was lost. */
         StatusRuntimeException lost(MethodDescriptor<?, ?> method, String why) {
-            String text =
-                    "the connection to node '%s' at %s was lost, and the outcome of the call is unknown: %s"
-                            .formatted(leader.nodeId(), leader.grpc(), why);
+            String text = "the connection to node '%s' at %s was lost, and the outcome of the call is unknown: %s"
+                    .formatted(leader.nodeId(), leader.grpc(), why);
             if (method.getType() != MethodType.UNARY) {
                 // Send a plain UNAVAILABLE, as if the caller's own connection had broken. An error reason would promise
                 // that nothing was stored.
@@ -205,8 +203,9 @@ final class LeaderConnection {
         Link old = link;
         link = null;
         old.channel().shutdown();
-        StatusRuntimeException reason = StatusMapping.toException(BrokerException.notLeading(
-                "node '%s' is no longer the leader; retry the call".formatted(old.leader().nodeId())));
+        StatusRuntimeException reason =
+                StatusMapping.toException(BrokerException.notLeading("node '%s' is no longer the leader; retry the call"
+                        .formatted(old.leader().nodeId())));
         callsTo(old).forEach(call -> call.endLater(reason));
         var unused = loop.schedule(() -> endNow(old), ENDING.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -216,7 +215,9 @@ final class LeaderConnection {
     }
 
     private void endNow(Link old) {
-        callsTo(old).forEach(call -> call.endNow(old.lost(call.method(), "the node is no longer the leader and has not responded")));
+        callsTo(old)
+                .forEach(call ->
+                        call.endNow(old.lost(call.method(), "the node is no longer the leader and has not responded")));
         old.channel().shutdownNow();
         links.remove(old);
     }

@@ -1,12 +1,11 @@
 package io.mq.grpc.forward;
 
-import io.mq.grpc.wire.RequestAddress;
-
 import io.grpc.HandlerRegistry;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
+import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,5 @@
 package io.mq.grpc.publish;
 
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.wire.RawBytes;
-import io.mq.grpc.wire.RawMethods;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.Context;
 import io.grpc.Detachable;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -21,6 +16,10 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryAccount.Reservation;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RawMethods;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.IOException;
 import java.io.InputStream;

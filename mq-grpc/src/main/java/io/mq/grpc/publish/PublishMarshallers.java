@@ -1,8 +1,5 @@
 package io.mq.grpc.publish;
 
-import io.mq.grpc.wire.RawBytes;
-import io.mq.grpc.wire.RecordMessages;
-
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -13,6 +10,8 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
+import io.mq.grpc.wire.RawBytes;
+import io.mq.grpc.wire.RecordMessages;
 import io.mq.proto.Durability;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishFrame;
@@ -93,7 +92,8 @@ public final class PublishMarshallers {
             }
         }
         if (request == null) {
-            throw new InvalidBatchException("a PublishStream request must have init or frame, but this one has neither");
+            throw new InvalidBatchException(
+                    "a PublishStream request must have init or frame, but this one has neither");
         }
         return request;
     }

@@ -1,9 +1,5 @@
 package io.mq.grpc.publish;
 
-import io.mq.grpc.transport.OpenStreams;
-import io.mq.grpc.wire.RecordMessages;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.broker.publish.BatchPublisher.Start;
@@ -15,6 +11,9 @@ import io.mq.core.session.Session;
 import io.mq.grpc.publish.PublishMarshallers.Frame;
 import io.mq.grpc.publish.PublishMarshallers.Init;
 import io.mq.grpc.publish.PublishMarshallers.StreamRequest;
+import io.mq.grpc.transport.OpenStreams;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.FrameResult;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamResponse;

@@ -1,15 +1,14 @@
 package io.mq.grpc.publish;
 
-import io.mq.grpc.wire.RecordMessages;
-import io.mq.grpc.wire.StatusMapping;
-import io.mq.grpc.wire.Times;
-
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.publish.BatchPublisher.Start;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.StatusMapping;
+import io.mq.grpc.wire.Times;
 import io.mq.proto.Duplicate;
 import io.mq.proto.FrameResult;
 import io.mq.proto.FrameResults;

@@ -1,16 +1,15 @@
 package io.mq.grpc.service;
 
-import io.mq.grpc.auth.AuthInterceptor;
-import io.mq.grpc.wire.AccessMessages;
-import io.mq.grpc.wire.ClusterMessages;
-import io.mq.grpc.wire.Times;
-import io.mq.grpc.wire.TopicMessages;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.access.Permission;
 import io.mq.core.broker.Broker;
 import io.mq.core.session.AccessAdministration;
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.wire.AccessMessages;
+import io.mq.grpc.wire.ClusterMessages;
+import io.mq.grpc.wire.Times;
+import io.mq.grpc.wire.TopicMessages;
 import io.mq.proto.AccessRule;
 import io.mq.proto.AddAccessRuleRequest;
 import io.mq.proto.AdminServiceGrpc.AdminServiceImplBase;
@@ -70,7 +69,12 @@ public final class AdminService extends AdminServiceImplBase {
     private final UnaryResponder responses;
     private final LeaderWatches leaderWatches;
 
-    public AdminService(Broker broker, InstantSource clock, UnaryResponder responses, LeaderWatches leaderWatches, AuthInterceptor calls) {
+    public AdminService(
+            Broker broker,
+            InstantSource clock,
+            UnaryResponder responses,
+            LeaderWatches leaderWatches,
+            AuthInterceptor calls) {
         this.nodeId = broker.status().nodeId();
         this.version = broker.status().version();
         this.clock = clock;

@@ -1,15 +1,14 @@
 package io.mq.grpc.service;
 
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.fetch.FetchedBatches;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import io.mq.grpc.flow.FrameSize;
 import io.mq.grpc.wire.RawResponse;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.StoredBatches;
 import io.mq.grpc.wire.Times;
-
-import io.mq.core.broker.fetch.Fetched;
-import io.mq.core.broker.fetch.FetchedBatches;
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FetchResponse;
 import io.mq.proto.PeekRequest;

@@ -1,12 +1,11 @@
 package io.mq.grpc.service;
 
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.wire.Times;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.Times;
 import io.mq.proto.Leader;
 import io.mq.proto.ShardLeader;
 import java.time.Duration;

@@ -1,11 +1,5 @@
 package io.mq.grpc.service;
 
-import io.mq.grpc.auth.AuthInterceptor;
-import io.mq.grpc.transport.EndableCall;
-import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.transport.OpenStreams;
-import io.mq.grpc.wire.StatusMapping;
-
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -14,6 +8,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.mq.core.error.BrokerException;
 import io.mq.core.session.Session;
+import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.transport.EndableCall;
+import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.transport.OpenStreams;
+import io.mq.grpc.wire.StatusMapping;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -41,8 +40,8 @@ public final class LongLivedCalls implements ServerInterceptor {
         }
         EndableCall<Q, A> endable = new EndableCall<>(call);
         Listener<Q> handler = next.startCall(endable, headers);
-        LongLivedCall<Q> opened =
-                open.open(onEnded -> new LongLivedCall<>(handler, endable, calls.sessionIfAuthenticated(), loops.current(), onEnded));
+        LongLivedCall<Q> opened = open.open(onEnded ->
+                new LongLivedCall<>(handler, endable, calls.sessionIfAuthenticated(), loops.current(), onEnded));
         return opened;
     }
 
@@ -51,7 +50,8 @@ public final class LongLivedCalls implements ServerInterceptor {
         open.endAll("use another node, or retry after this node restarts");
     }
 
-    private static final class LongLivedCall<Q> extends SimpleForwardingServerCallListener<Q> implements OpenStreams.Stream {
+    private static final class LongLivedCall<Q> extends SimpleForwardingServerCallListener<Q>
+            implements OpenStreams.Stream {
 
         private final EndableCall<Q, ?> call;
         private final Executor loop;

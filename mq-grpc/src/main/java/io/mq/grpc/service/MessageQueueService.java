@@ -1,5 +1,12 @@
 package io.mq.grpc.service;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.broker.topic.Page;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.delivery.Subscription;
+import io.mq.core.message.Topic;
+import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.consume.CallSubscriber;
 import io.mq.grpc.consume.GroupCoordinators;
@@ -20,14 +27,6 @@ import io.mq.grpc.wire.StartPositions;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.grpc.wire.SubscribeMessages;
 import io.mq.grpc.wire.TopicMessages;
-
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
-import io.mq.core.broker.topic.Page;
-import io.mq.core.broker.topic.TopicDescription;
-import io.mq.core.delivery.Subscription;
-import io.mq.core.message.Topic;
-import io.mq.core.session.Session;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;
 import io.mq.proto.CommitOffsetRequest;
@@ -78,7 +77,11 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     private final ScheduledExecutorService timer;
 
     public MessageQueueService(
-            UnaryResponder responses, EventLoops loops, AuthInterceptor calls, GroupCoordinators coordinators, ScheduledExecutorService timer) {
+            UnaryResponder responses,
+            EventLoops loops,
+            AuthInterceptor calls,
+            GroupCoordinators coordinators,
+            ScheduledExecutorService timer) {
         this.timer = timer;
         this.calls = calls;
         this.coordinators = coordinators;
@@ -206,7 +209,8 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                     session.topics(),
                     description -> description.topic().name(),
                     new Page.Request(request.getNamePrefix(), request.getPageToken(), request.getPageSize()));
-            ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder().setNextPageToken(page.nextToken());
+            ListTopicsResponse.Builder response =
+                    ListTopicsResponse.newBuilder().setNextPageToken(page.nextToken());
             page.items().forEach(description -> response.addTopics(TopicMessages.toSummary(description)));
             return response.build();
         });

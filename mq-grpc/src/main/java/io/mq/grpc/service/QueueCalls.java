@@ -1,5 +1,14 @@
 package io.mq.grpc.service;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
@@ -10,16 +19,6 @@ import io.mq.grpc.wire.QueueMessages;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.Times;
-
-import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.ListedMessage;
-import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.session.Session;
 import io.mq.proto.CancelScheduledResponse;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;

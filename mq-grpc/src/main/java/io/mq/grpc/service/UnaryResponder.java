@@ -1,12 +1,11 @@
 package io.mq.grpc.service;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.StatusMapping;
-
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -46,9 +46,7 @@ public final class TlsDetection implements ProtocolNegotiator {
             return InternalProtocolNegotiators.serverPlaintext();
         }
         ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(context(server.get()));
-        return server.get().takesPlain()
-                ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext())
-                : tls;
+        return server.get().takesPlain() ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext()) : tls;
     }
 
     private static SslContext context(ServerTls server) {

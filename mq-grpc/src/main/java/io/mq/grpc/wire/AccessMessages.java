@@ -2,9 +2,9 @@ package io.mq.grpc.wire;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

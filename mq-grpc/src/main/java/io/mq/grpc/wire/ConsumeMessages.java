@@ -133,7 +133,8 @@ public final class ConsumeMessages {
         } else {
             response.setFailed(StatusMapping.toFailed(failure));
         }
-        return RawResponse.of(ConsumeResponse.newBuilder().setCommitted(response).build());
+        return RawResponse.of(
+                ConsumeResponse.newBuilder().setCommitted(response).build());
     }
 
     public static RawResponse heartbeat(Map<String, Map<PartitionId, Long>> ends) {
@@ -143,6 +144,7 @@ public final class ConsumeMessages {
                         .setTopic(topic)
                         .setPartition(partition.partition())
                         .setEndOffset(end))));
-        return RawResponse.of(ConsumeResponse.newBuilder().setHeartbeat(heartbeat).build());
+        return RawResponse.of(
+                ConsumeResponse.newBuilder().setHeartbeat(heartbeat).build());
     }
 }

@@ -38,7 +38,9 @@ public final class QueueMessages {
 
     public static WorkRequest request(ConsumeInit init, String client) {
         ConsumeMessages.require(
-                init.getTopicsCount() == 1, "topics", "must name exactly one topic in a queue group; open a stream for each topic");
+                init.getTopicsCount() == 1,
+                "topics",
+                "must name exactly one topic in a queue group; open a stream for each topic");
         ConsumeMessages.require(!init.hasShard(), "shard", "applies only to log groups; leave it unset");
         return new WorkRequest(
                 init.getTopics(0),

@@ -23,7 +23,9 @@ public final class SeekMessages {
     public static SeekRequest request(io.mq.proto.SeekRequest request) {
         if (request.getTo().getPositionCase() == PositionCase.POSITION_NOT_SET) {
             throw BrokerException.of(
-                    Reason.INVALID_FIELD, "to is not set; specify earliest, latest, offset or time", Map.of("field", "to"));
+                    Reason.INVALID_FIELD,
+                    "to is not set; specify earliest, latest, offset or time",
+                    Map.of("field", "to"));
         }
         return new SeekRequest(
                 request.getConsumerGroup(),

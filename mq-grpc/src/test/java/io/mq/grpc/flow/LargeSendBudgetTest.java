@@ -15,7 +15,8 @@ class LargeSendBudgetTest {
     private static final int MAX = 100;
 
     private final AtomicLong nanos = new AtomicLong();
-    private final LargeSendBudget budget = new LargeSendBudget(new MemoryAccount(Share.GRPC_RESPONSES, MAX), nanos::get);
+    private final LargeSendBudget budget =
+            new LargeSendBudget(new MemoryAccount(Share.GRPC_RESPONSES, MAX), nanos::get);
     private final List<String> events = new ArrayList<>();
 
     private LargeSendBudget.SendReservation reservation(String name) {

@@ -1,7 +1,5 @@
 package io.mq.grpc.wire;
 
-import io.mq.grpc.LogRecorder;
-
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.grpc.LogRecorder;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.mq.system.chaos;
 
 import io.mq.system.chaos.fault.FaultKind;
-
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
@@ -104,8 +103,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "FAULT",
             split = ",",
-            description =
-                    "With --nodes: comma-separated faults to inject. Default: all that this machine supports.")
+            description = "With --nodes: comma-separated faults to inject. Default: all that this machine supports.")
     private List<String> faults;
 
     @Option(
@@ -135,7 +133,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Directory for the servers' data, which is kept after the run. Default: a temporary directory.")
+            description =
+                    "Directory for the servers' data, which is kept after the run. Default: a temporary directory.")
     private Path directory;
 
     @SuppressWarnings("UnusedVariable") // picocli handles this option.
@@ -152,8 +151,7 @@ public final class ChaosCommand implements Callable<Integer> {
     public static void main(String[] args) {
         CommandLine commandLine = new CommandLine(new ChaosCommand());
         UsageMessageSpec usage = commandLine.getCommandSpec().usageMessage();
-        usage.footer(
-                Stream.concat(faultHelp(), Arrays.stream(usage.footer())).toArray(String[]::new));
+        usage.footer(Stream.concat(faultHelp(), Arrays.stream(usage.footer())).toArray(String[]::new));
         System.exit(commandLine.setUsageHelpWidth(HELP_WIDTH).execute(args));
     }
 
@@ -226,7 +224,8 @@ public final class ChaosCommand implements Callable<Integer> {
             throw bad("--consumers=%s: unknown kind; use log or queue".formatted(consumers));
         }
         if (hasQueueWorkers() && (groups > 0 || released != null)) {
-            throw bad("--groups and --upgrade-from require log groups, so they cannot be combined with --consumers queue");
+            throw bad(
+                    "--groups and --upgrade-from require log groups, so they cannot be combined with --consumers queue");
         }
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");

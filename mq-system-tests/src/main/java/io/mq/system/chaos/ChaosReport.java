@@ -1,7 +1,6 @@
 package io.mq.system.chaos;
 
 import io.mq.system.chaos.workload.QueueReport;
-
 import java.util.List;
 
 /**
@@ -72,7 +71,8 @@ public record ChaosReport(
     }
 
     private long median() {
-        long[] sorted = recoveryMillis.stream().mapToLong(Long::longValue).sorted().toArray();
+        long[] sorted =
+                recoveryMillis.stream().mapToLong(Long::longValue).sorted().toArray();
         return sorted.length == 0 ? 0 : sorted[sorted.length / 2];
     }
 

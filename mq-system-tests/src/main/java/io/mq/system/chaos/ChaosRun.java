@@ -6,7 +6,6 @@ import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.Workload;
-
 import io.mq.testkit.process.ClassArchive;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;

@@ -14,7 +14,6 @@ import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.Workload;
-
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
 import io.mq.testkit.cluster.Network;
@@ -331,9 +330,8 @@ public final class ClusterRun {
                 cluster,
                 () -> IntStream.range(0, clocks.size())
                         .allMatch(i -> clocks.get(i).moves() > before.get(i)),
-                () ->
-                        "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
-                                .formatted(fault.describe()));
+                () -> "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
+                        .formatted(fault.describe()));
         long producers = probes().stream()
                 .mapToLong(probe -> probe.gaps().longestMillis())
                 .max()
@@ -345,14 +343,19 @@ public final class ClusterRun {
     private void awaitDelivered(Cluster cluster) throws InterruptedException, StuckException {
         List<Long> ends = workload.acknowledgedEnds();
         for (GroupLedger group : workload.groups()) {
-            await(cluster, () -> group.isSentUpTo(ends), () -> "%s has not received all messages up to %s".formatted(group, ends));
+            await(
+                    cluster,
+                    () -> group.isSentUpTo(ends),
+                    () -> "%s has not received all messages up to %s".formatted(group, ends));
         }
     }
 
     /** Checks that calls failed only with retryable statuses during a rolling upgrade. */
     private void checkFailedCalls() {
         progress.printf("failed calls that were retried: %s%n", workload.failedCalls());
-        workload.failedCalls().nonRetryable().ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
+        workload.failedCalls()
+                .nonRetryable()
+                .ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
     }
 
     private void awaitAcknowledged(Cluster cluster, int messages, String when)
@@ -435,7 +438,8 @@ public final class ClusterRun {
         for (Node node : cluster.nodes()) {
             int status = node.stop(STOP_TIMEOUT);
             if (status != 0) {
-                progress.printf("%s exited with status %d when it was stopped; see its server.err%n", node.id(), status);
+                progress.printf(
+                        "%s exited with status %d when it was stopped; see its server.err%n", node.id(), status);
             }
         }
         int logs = Divergence.find(

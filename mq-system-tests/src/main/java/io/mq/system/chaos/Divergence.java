@@ -2,7 +2,6 @@ package io.mq.system.chaos;
 
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.Workload;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.mq.system.chaos;
 
 import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultKind;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -46,7 +46,8 @@ final class QueuesAndUsers {
                 "PUT /api/v1/groups/%s application/json {\"ackMode\": \"QUEUE\", \"maxAttempts\": 7, \"brakePercent\": 100, \"filter\": \"kind = 'job'\"}"
                         .formatted(group),
                 "POST /api/v1/topics application/json {\"name\": \"later-%d\"}".formatted(runNumber),
-                "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year".formatted(runNumber, DELAY));
+                "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year"
+                        .formatted(runNumber, DELAY));
         work(grpcAddress, topic, group);
         send(
                 url,

@@ -98,7 +98,8 @@ final class StoredData implements Closeable {
             // The last batch of each partition has one message.
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.flush();
-                var unused = producer.send(Message.of("last of life " + runNumber).toPartition(partition));
+                var unused =
+                        producer.send(Message.of("last of life " + runNumber).toPartition(partition));
             }
         }
     }
@@ -157,8 +158,7 @@ final class StoredData implements Closeable {
     private void alterTopic(String name) {
         admin.createTopic(name, 1).join();
         admin.alterTopic(name, OptionalInt.of(4), ALL_SET).join();
-        calls.publish(
-                PublishRequest.newBuilder().setTopic(name).setPartition(3).build());
+        calls.publish(PublishRequest.newBuilder().setTopic(name).setPartition(3).build());
     }
 
     /** Publishes more than the retention size, and waits until the start offset has advanced and is stable. */

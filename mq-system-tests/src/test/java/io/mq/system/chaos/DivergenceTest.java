@@ -1,12 +1,11 @@
 package io.mq.system.chaos;
 
-import io.mq.system.chaos.workload.Findings;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.system.chaos.workload.Findings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -121,7 +121,8 @@ abstract class BackupTests extends WithNode {
             out.write((message.with("payload", "x".repeat(9 << 20)) + "\n").getBytes(UTF_8));
         }
 
-        assertThat(run("backup restore file NAME").failed(1)).contains("line 3", "partially restored topic", "' was deleted");
+        assertThat(run("backup restore file NAME").failed(1))
+                .contains("line 3", "partially restored topic", "' was deleted");
         assertThat(run("topic describe NAME").failed(1)).contains("there is no topic");
     }
 }

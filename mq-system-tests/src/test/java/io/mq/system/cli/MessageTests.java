@@ -104,7 +104,8 @@ abstract class MessageTests extends WithNode {
 
         assertThat(run("publish NAME --json -f lines").failed(1))
                 .contains("line 3", "'payload'", "nothing was published");
-        assertThat(run("publish NAME --json", lines).failed(1)).contains("line 3", "all messages up to line 1 were published");
+        assertThat(run("publish NAME --json", lines).failed(1))
+                .contains("line 3", "all messages up to line 1 were published");
         assertThat(run("consume NAME -e").ok()).isEqualTo("{\"id\":1.50}\n");
     }
 

@@ -110,7 +110,8 @@ abstract class ProcessTests extends WithNode {
 
         signal("INT", publish);
 
-        assertThat(ends(publish, 130)).isEqualTo("mq: stopped; all messages up to line 2 were published, and no later ones\n");
+        assertThat(ends(publish, 130))
+                .isEqualTo("mq: stopped; all messages up to line 2 were published, and no later ones\n");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
     }
 

@@ -46,7 +46,10 @@ public final class ClusterWalk {
 
     /** Cancels both dialogs, because the calling test still needs all three nodes. */
     private static void lookAtAddAndRemove(Browser browser, String nodeId) throws IOException {
-        browser.use(ScreenProfile.NARROW_DARK).press("Add node").sees("--cluster-seeds").check("add-node");
+        browser.use(ScreenProfile.NARROW_DARK)
+                .press("Add node")
+                .sees("--cluster-seeds")
+                .check("add-node");
         browser.keys(ESCAPE).press("Remove " + nodeId).sees("goes on with 2 nodes, and stops when it loses one more");
         browser.fill("Type %s to confirm".formatted(nodeId), "other")
                 .keys(ENTER)

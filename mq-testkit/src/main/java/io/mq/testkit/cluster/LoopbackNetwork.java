@@ -41,7 +41,8 @@ public final class LoopbackNetwork implements Network {
     }
 
     private static UnsupportedOperationException refused() {
-        return new UnsupportedOperationException("loopback supports no network faults; check canCut() and canSlow() first");
+        return new UnsupportedOperationException(
+                "loopback supports no network faults; check canCut() and canSlow() first");
     }
 
     @Override

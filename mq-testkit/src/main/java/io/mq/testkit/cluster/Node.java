@@ -127,8 +127,8 @@ public final class Node {
         server.terminate();
         Optional<Integer> status = server.awaitExit(timeout);
         if (status.isEmpty()) {
-            throw new StuckException("%s did not stop within %s; its last log lines are:%n%s"
-                    .formatted(id(), timeout, lastLines()));
+            throw new StuckException(
+                    "%s did not stop within %s; its last log lines are:%n%s".formatted(id(), timeout, lastLines()));
         }
         return status.get();
     }

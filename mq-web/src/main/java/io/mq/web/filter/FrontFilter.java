@@ -1,14 +1,13 @@
 package io.mq.web.filter;
 
-import io.mq.web.problem.Problem;
-import io.mq.web.problem.ProblemMappers;
-import io.mq.web.resource.Responder;
-
 import io.mq.core.error.BrokerException;
 import io.mq.web.console.SecurityHeaders;
+import io.mq.web.problem.Problem;
+import io.mq.web.problem.ProblemMappers;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.Field;
 import io.mq.web.request.Target;
+import io.mq.web.resource.Responder;
 import io.mq.web.transport.Exchange;
 import jakarta.inject.Inject;
 import jakarta.servlet.FilterChain;
@@ -126,7 +125,8 @@ public class FrontFilter extends HttpFilter {
             query = request.getQueryString() == null ? null : Target.encoded("query", request.getQueryString());
             if (path.contains(";")) {
                 throw Field.invalid(
-                        "path", "has a ';', but matrix parameters are not supported; write %3B for a literal semicolon");
+                        "path",
+                        "has a ';', but matrix parameters are not supported; write %3B for a literal semicolon");
             }
             List<String> contentTypes = Collections.list(request.getHeaders("Content-Type"));
             contentTypes.forEach(ValidatedRequest::requireMediaType);

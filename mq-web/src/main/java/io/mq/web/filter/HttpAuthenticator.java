@@ -1,9 +1,5 @@
 package io.mq.web.filter;
 
-import io.mq.web.forward.HttpForwarder;
-import io.mq.web.grizzly.TlsFilter;
-import io.mq.web.resource.Responder;
-
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -12,8 +8,11 @@ import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.web.console.ConsolePage;
+import io.mq.web.forward.HttpForwarder;
+import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.OriginAttribute;
+import io.mq.web.resource.Responder;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -212,7 +211,8 @@ public class HttpAuthenticator {
 
     private static Credentials credentials(HttpServletRequest request) {
         X509Certificate[] chain = (X509Certificate[]) request.getAttribute(CERTIFICATES);
-        return credentials(request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
+        return credentials(
+                request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
     }
 
     private static Credentials credentials(

@@ -1,7 +1,6 @@
 package io.mq.web.forward;
 
 import io.mq.web.response.BodySource;
-
 import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package io.mq.web.forward;
 
-import io.mq.web.resource.Responder;
-
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
 import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.OriginAttribute;
+import io.mq.web.resource.Responder;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -93,7 +92,8 @@ public class ForwardedResource {
         URI base = request.getUriInfo().getBaseUri();
         byte[] body = request.getEntityStream().readAllBytes();
         RequestOrigin origin = (RequestOrigin) request.getProperty(OriginAttribute.NAME);
-        return responder.after(leader.send(
+        return responder
+                .after(leader.send(
                         new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership))
                 .thenCompose(answer -> {

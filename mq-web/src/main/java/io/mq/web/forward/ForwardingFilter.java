@@ -1,11 +1,10 @@
 package io.mq.web.forward;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
 import io.mq.web.resource.AccessResource;
 import io.mq.web.resource.ClusterResource;
 import io.mq.web.resource.QueueResource;
-
-import io.mq.core.broker.Broker;
-import io.mq.core.cluster.Leadership;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Priorities;

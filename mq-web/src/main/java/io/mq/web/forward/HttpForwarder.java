@@ -1,7 +1,5 @@
 package io.mq.web.forward;
 
-import io.mq.web.response.BodySource;
-
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
@@ -10,6 +8,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.tls.NodeDialing;
+import io.mq.web.response.BodySource;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

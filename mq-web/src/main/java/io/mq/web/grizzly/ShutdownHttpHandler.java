@@ -1,8 +1,7 @@
 package io.mq.web.grizzly;
 
-import io.mq.web.problem.Problem;
-
 import io.mq.core.error.BrokerException;
+import io.mq.web.problem.Problem;
 import java.io.IOException;
 import org.glassfish.grizzly.http.server.HttpHandler;
 import org.glassfish.grizzly.http.server.Request;

@@ -49,8 +49,11 @@ public record Problem(
                 status,
                 switch (status) {
                     case 404 -> "there is nothing at " + place;
-                    case 405 -> "%s is not allowed at %s; the Allow header lists the supported methods".formatted(method, place);
-                    case 406 -> "%s cannot produce any of the accepted media types; omit the Accept header".formatted(place);
+                    case 405 ->
+                        "%s is not allowed at %s; the Allow header lists the supported methods"
+                                .formatted(method, place);
+                    case 406 ->
+                        "%s cannot produce any of the accepted media types; omit the Accept header".formatted(place);
                     case 415 -> place + " requires JSON; send it with Content-Type: application/json";
                     default -> "%s %s was refused".formatted(method, place);
                 });

@@ -2,11 +2,11 @@ package io.mq.web.representation;
 
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;

@@ -100,7 +100,8 @@ public class AccessText implements MessageBodyWriter<Record> {
             return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
         }
         Explanation why = (Explanation) content;
-        String rule = why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
+        String rule =
+                why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
         return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule);
     }
 

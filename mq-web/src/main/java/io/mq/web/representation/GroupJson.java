@@ -2,9 +2,9 @@ package io.mq.web.representation;
 
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
-import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
@@ -233,7 +233,8 @@ public final class GroupJson {
 
         public GroupSettings.Change toChange() {
             return new GroupSettings.Change(
-                    Optional.ofNullable(ackMode).map(text -> EnumNames.read("ackMode", text, GroupRecord.Kind.values())),
+                    Optional.ofNullable(ackMode)
+                            .map(text -> EnumNames.read("ackMode", text, GroupRecord.Kind.values())),
                     Optional.ofNullable(filter),
                     span("lease", lease),
                     Optional.ofNullable(prefetch),
@@ -241,7 +242,8 @@ public final class GroupJson {
                     span("backoff", backoff),
                     span("backoffMax", backoffMax),
                     Optional.ofNullable(afterLastAttempt)
-                            .map(text -> EnumNames.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
+                            .map(text ->
+                                    EnumNames.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
                     Optional.ofNullable(brakePercent));
         }
 

@@ -1,10 +1,9 @@
 package io.mq.web.representation;
 
-import io.mq.web.response.BodySource;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.batch.Slices;
+import io.mq.web.response.BodySource;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import java.io.ByteArrayOutputStream;

@@ -2,8 +2,8 @@ package io.mq.web.representation;
 
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
-import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.message.Due;

@@ -1,11 +1,10 @@
 package io.mq.web.representation;
 
-import io.mq.web.problem.Problem;
-
 import io.mq.core.config.DurationText;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.Settlement;
+import io.mq.web.problem.Problem;
 import io.mq.web.representation.MessageJson.Content;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;

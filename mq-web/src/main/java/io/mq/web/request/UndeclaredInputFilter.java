@@ -54,7 +54,8 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
     }
 
     private static Optional<String> free(AnnotatedElement declared) {
-        return Optional.ofNullable(declared.getAnnotation(ExtraParameters.class)).map(ExtraParameters::value);
+        return Optional.ofNullable(declared.getAnnotation(ExtraParameters.class))
+                .map(ExtraParameters::value);
     }
 
     private static List<String> parameters(Method method) {

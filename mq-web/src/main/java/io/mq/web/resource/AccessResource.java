@@ -1,10 +1,8 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.AccessJson;
-import io.mq.web.representation.EnumNames;
-
 import io.mq.core.session.Audit;
 import io.mq.core.session.Session;
+import io.mq.web.representation.AccessJson;
 import io.mq.web.representation.AccessJson.AddRule;
 import io.mq.web.representation.AccessJson.AlterUser;
 import io.mq.web.representation.AccessJson.AuditEvent;
@@ -22,6 +20,7 @@ import io.mq.web.representation.AccessJson.TokenDetails;
 import io.mq.web.representation.AccessJson.TokenList;
 import io.mq.web.representation.AccessJson.UserDetails;
 import io.mq.web.representation.AccessJson.UserList;
+import io.mq.web.representation.EnumNames;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;

@@ -1,12 +1,11 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.EnumNames;
-
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.Ranking;
 import io.mq.core.session.Session;
 import io.mq.web.representation.DeadLetterJson.DeadLetterQueue;
 import io.mq.web.representation.DeadLetterJson.DeadLetterQueueList;
+import io.mq.web.representation.EnumNames;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
@@ -52,7 +51,9 @@ public class DeadLettersResource {
                     .toList();
             Page<DeadLetterQueue> page = Page.ranked(queues, MOST_FIRST, request);
             return new DeadLetterQueueList(
-                    page.items(), queues.size(), EnumNames.given(page.nextToken()).orElse(null));
+                    page.items(),
+                    queues.size(),
+                    EnumNames.given(page.nextToken()).orElse(null));
         });
     }
 }

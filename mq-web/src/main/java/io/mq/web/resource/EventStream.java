@@ -1,13 +1,12 @@
 package io.mq.web.resource;
 
-import io.mq.web.problem.Problem;
-import io.mq.web.representation.OverviewJson;
-import io.mq.web.response.BodySource;
-
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.WatchSession;
+import io.mq.web.problem.Problem;
+import io.mq.web.representation.OverviewJson;
+import io.mq.web.response.BodySource;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import jakarta.ws.rs.core.MediaType;
@@ -70,7 +69,8 @@ final class EventStream implements BodySource {
         CompletableFuture<Void> due =
                 new CompletableFuture<Void>().completeOnTimeout(null, delayMillis, TimeUnit.MILLISECONDS);
         delayMillis = INTERVAL.toMillis();
-        return responder.after(due)
+        return responder
+                .after(due)
                 .thenCompose(now -> responder.after(watch.sample()))
                 .handle((sample, failure) -> {
                     if (failure == null) {

@@ -1,15 +1,14 @@
 package io.mq.web.resource;
 
-import io.mq.web.problem.Problem;
-import io.mq.web.representation.Encoding;
-import io.mq.web.representation.MessageBody;
-import io.mq.web.response.BodySource;
-
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.queue.Listing;
+import io.mq.web.problem.Problem;
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.MessageBody;
 import io.mq.web.representation.QueueJson.QueuedMessage;
+import io.mq.web.response.BodySource;
 import jakarta.ws.rs.core.Response;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,15 +1,14 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.Encoding;
-import io.mq.web.representation.MessageBody;
-import io.mq.web.representation.MessageJson;
-import io.mq.web.representation.RawMessage;
-
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.MessageBody;
+import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.MessageJson.MessageList;
+import io.mq.web.representation.RawMessage;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -50,7 +49,8 @@ public class FetchResource {
             @QueryParam("maxBytes") @DefaultValue("1048576") @Within(min = 1, max = BYTES_MAX) Integer maxBytes,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = WAIT_MILLIS_MAX) Duration wait,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return responder.exchange()
+        return responder
+                .exchange()
                 .longPoll(
                         wait,
                         () -> responder.<Fetched>load(memory -> offset == null
@@ -66,7 +66,8 @@ public class FetchResource {
             @PathParam("partition") Integer partition,
             @QueryParam("offset") @DefaultValue("0") Long offset,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
-        return responder.loadAndMeasure(
+        return responder
+                .loadAndMeasure(
                         () -> session.queues().fetchKept(topic, partition, offset),
                         fetched -> fetched.messages().stream()
                                 .mapToLong(message -> MessageJson.heapBytes(message.record()))
@@ -85,7 +86,8 @@ public class FetchResource {
             @PathParam("topic") String topic,
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
-        return responder.load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
+        return responder
+                .load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
                 .thenCompose(fetched -> sendRaw(fetched, offset));
     }
 

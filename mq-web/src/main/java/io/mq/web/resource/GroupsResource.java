@@ -1,13 +1,12 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.EnumNames;
-
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.session.Session;
+import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.GroupJson.CommitOffset;
 import io.mq.web.representation.GroupJson.CommittedOffset;
 import io.mq.web.representation.GroupJson.GroupConfig;
@@ -98,7 +97,8 @@ public class GroupsResource {
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        return responder.of(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
+        return responder.of(
+                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
     }
 
     @PUT

@@ -1,9 +1,8 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.EnumNames;
-
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.Ranking;
+import io.mq.web.representation.EnumNames;
 import io.mq.web.request.Field;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.QueryParam;

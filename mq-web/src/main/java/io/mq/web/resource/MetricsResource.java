@@ -1,7 +1,7 @@
 package io.mq.web.resource;
 
-import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.session.Session;
 import io.mq.web.representation.TopicJson.TopicDetails;
 import io.mq.web.representation.TopicJson.TopicPartition;

@@ -1,11 +1,10 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.MessageJson;
-
 import io.mq.batch.Record;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.session.Session;
+import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.MessageJson.Acknowledged;
 import io.mq.web.representation.MessageJson.PublishMessage;
 import io.mq.web.request.ExtraParameters;

@@ -1,24 +1,23 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.DeadLetterJson;
-import io.mq.web.representation.Encoding;
-import io.mq.web.representation.EnumNames;
-import io.mq.web.representation.MessageJson;
-
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.RedriveRequest;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.QueueSession;
 import io.mq.core.session.Session;
+import io.mq.web.representation.DeadLetterJson;
 import io.mq.web.representation.DeadLetterJson.Discard;
 import io.mq.web.representation.DeadLetterJson.FailureReasonList;
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.QueueJson.Changed;
 import io.mq.web.representation.QueueJson.EditMessage;
 import io.mq.web.representation.QueueJson.Explained;
@@ -101,23 +100,27 @@ public class QueueResource {
         Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
         int max = Objects.requireNonNullElse(asked.max(), 1);
-        return responder.after(
-                        responder.exchange().longPoll(wait, () -> session.queues().receive(request, max, wait)))
+        return responder
+                .after(responder
+                        .exchange()
+                        .longPoll(wait, () -> session.queues().receive(request, max, wait)))
                 .thenCompose(leasedBatch -> send(leasedBatch, encoding));
     }
 
     /** Reads leased messages once memory is available. If the wait fails, releases them without using an attempt. */
     private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
-        return responder.exchange()
-                .awaitResponseMemory(leasedBatch.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * leasedBatch.count())
+        return responder
+                .exchange()
+                .awaitResponseMemory(
+                        leasedBatch.bytes() + (long) MessageJson.MESSAGE_OVERHEAD_BYTES * leasedBatch.count())
                 .whenComplete((granted, refusal) -> {
                     if (refusal != null) {
                         leasedBatch.release();
                     }
                 })
                 .thenCompose(granted -> responder.after(leasedBatch.open()))
-                .thenCompose(
-                        messages -> responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body)));
+                .thenCompose(messages ->
+                        responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body)));
     }
 
     @POST
@@ -154,7 +157,11 @@ public class QueueResource {
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
         QueueSession queues = session.queues();
         Listing.Request request = new Listing.Request(
-                EnumNames.read("state", state, LISTED), search, DeadLetterJson.filter(cause, reason), pageSize, pageToken);
+                EnumNames.read("state", state, LISTED),
+                search,
+                DeadLetterJson.filter(cause, reason),
+                pageSize,
+                pageToken);
         return loadPage(() -> queues.list(topic, group, request))
                 .thenCompose(page -> responder.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
     }
@@ -208,7 +215,8 @@ public class QueueResource {
                 Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
         // The response contains the edited and the original message. Reserve the maximum, because their sizes are known
         // only after the edit has taken effect.
-        return responder.exchange()
+        return responder
+                .exchange()
                 .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))
                 .thenCompose(granted -> responder.after(session.queues()
                         .edit(

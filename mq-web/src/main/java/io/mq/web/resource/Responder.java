@@ -1,11 +1,10 @@
 package io.mq.web.resource;
 
+import io.mq.core.error.BrokerException;
 import io.mq.web.representation.Encoding;
 import io.mq.web.representation.MessageBody;
 import io.mq.web.response.BodyPump;
 import io.mq.web.response.BodySource;
-
-import io.mq.core.error.BrokerException;
 import io.mq.web.transport.Exchange;
 import io.mq.web.transport.HttpMemory;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,13 +1,12 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.Encoding;
-import io.mq.web.representation.EnumNames;
-import io.mq.web.representation.MessageJson;
-
 import io.mq.core.filter.Filter;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
+import io.mq.web.representation.Encoding;
+import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.SearchJson.FoundMessages;
 import io.mq.web.request.Within;
 import jakarta.ws.rs.DefaultValue;
@@ -74,7 +73,8 @@ public class SearchParameters {
 
     /** @param search may run twice, if there is no memory for its first result */
     CompletionStage<FoundMessages> answer(Responder responder, Supplier<CompletionStage<Findings>> search) {
-        return responder.loadAndMeasure(
+        return responder
+                .loadAndMeasure(
                         search,
                         found -> found.hits().stream()
                                 .mapToLong(hit -> MessageJson.heapBytes(hit.record()))

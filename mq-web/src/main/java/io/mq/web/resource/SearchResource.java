@@ -1,11 +1,10 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.EnumNames;
-
 import io.mq.core.search.Direction;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import io.mq.core.session.Session;
+import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.SearchJson.FoundMessages;
 import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.Within;

@@ -1,12 +1,11 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.EnumNames;
-import io.mq.web.representation.ShreddedTopic;
-
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.overview.Gauges;
 import io.mq.core.session.Session;
+import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.ShreddedTopic;
 import io.mq.web.representation.TopicJson.AlterTopic;
 import io.mq.web.representation.TopicJson.CreateTopic;
 import io.mq.web.representation.TopicJson.TopicDetails;
@@ -85,7 +84,9 @@ public class TopicsResource {
         return responder.of(session.watch().sample(), sample -> {
             Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
             return new TopicList(
-                    page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
+                    page.items(),
+                    topics.size(),
+                    EnumNames.given(page.nextToken()).orElse(null));
         });
     }
 

@@ -87,7 +87,8 @@ final class Connections extends ConnectionProbe.Adapter {
         // Count responses instead of bytes: Grizzly reports a body as sent before it subtracts it from the queue size.
         Client client = open.get(connection);
         return client != null
-                && client.unreadResponses().updateAndGet(count -> queuedBytes == 0 ? 0 : count + 1) > UNREAD_RESPONSES_MAX;
+                && client.unreadResponses().updateAndGet(count -> queuedBytes == 0 ? 0 : count + 1)
+                        > UNREAD_RESPONSES_MAX;
     }
 
     /** Returns the memory of a request that the connection limit does not cover: large headers, or an HTTP/2 stream. */

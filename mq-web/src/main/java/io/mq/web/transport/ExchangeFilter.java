@@ -189,7 +189,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 // A client that sends requests without reading responses would otherwise have them all queued.
                 return suspend(filters, before.whenSent(), filters::resume);
             }
-            if (connections.hasUnreadResponses(filters.getConnection(), request, exchanges.responses().usedBytes())) {
+            if (connections.hasUnreadResponses(
+                    filters.getConnection(), request, exchanges.responses().usedBytes())) {
                 filters.getConnection().terminateSilently();
                 return filters.getStopAction();
             }

@@ -6,8 +6,6 @@ import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

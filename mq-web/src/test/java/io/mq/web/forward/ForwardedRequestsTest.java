@@ -1,9 +1,8 @@
 package io.mq.web.forward;
 
+import io.mq.core.cluster.Leadership;
 import io.mq.web.RequestsContract;
 import io.mq.web.WebFixture;
-
-import io.mq.core.cluster.Leadership;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

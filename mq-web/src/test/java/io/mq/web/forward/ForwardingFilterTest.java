@@ -31,7 +31,8 @@ class ForwardingFilterTest {
 
     @Test
     void locationPointsToTheForwardingNode() {
-        assertThat(ForwardedResource.localLocation("http://leader:1/api/v1/topics/t%20", URI.create("http://here:2/api/v1/")))
+        assertThat(ForwardedResource.localLocation(
+                        "http://leader:1/api/v1/topics/t%20", URI.create("http://here:2/api/v1/")))
                 .isEqualTo("http://here:2/api/v1/topics/t%20");
     }
 }

@@ -1,7 +1,5 @@
 package io.mq.web.forward;
 
-import io.mq.web.response.BodySources;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
@@ -15,6 +13,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.web.forward.HttpForwarder.LeaderResponse;
 import io.mq.web.forward.HttpForwarder.Request;
+import io.mq.web.response.BodySources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,8 @@
 package io.mq.web.representation;
 
-import io.mq.web.response.BodySources;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.web.response.BodySources;
 import jakarta.json.bind.JsonbBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,12 @@
 package io.mq.web.resource;
 
-import io.mq.web.RawHttp;
-import io.mq.web.WebFixture;
-
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.Leadership;
+import io.mq.web.RawHttp;
+import io.mq.web.WebFixture;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

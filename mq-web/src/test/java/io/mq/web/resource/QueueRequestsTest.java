@@ -1,14 +1,13 @@
 package io.mq.web.resource;
 
-import io.mq.web.representation.Encoding;
-import io.mq.web.response.BodySources;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.queue.Listing;
+import io.mq.web.representation.Encoding;
+import io.mq.web.response.BodySources;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

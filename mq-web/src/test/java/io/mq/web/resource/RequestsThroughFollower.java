@@ -1,13 +1,12 @@
 package io.mq.web.resource;
 
-import io.mq.web.WebFixture;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.message.Due;
+import io.mq.web.WebFixture;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

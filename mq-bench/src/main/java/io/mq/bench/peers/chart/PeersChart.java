@@ -31,8 +31,9 @@ public final class PeersChart {
                     .computeIfAbsent(result.workload(), absent -> new LinkedHashMap<>())
                     .put(result.broker(), result);
             if (other != null) {
-                throw new IOException("there are two results of %s for %s; pass the output of a single run of mq bench peers"
-                        .formatted(result.broker(), result.workload()));
+                throw new IOException(
+                        "there are two results of %s for %s; pass the output of a single run of mq bench peers"
+                                .formatted(result.broker(), result.workload()));
             }
             durabilities.put(result.broker(), result.durability());
         }

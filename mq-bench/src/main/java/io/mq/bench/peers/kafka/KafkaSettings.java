@@ -75,7 +75,8 @@ final class KafkaSettings {
                 throw new IllegalArgumentException("Kafka's producer has no setting '%s'".formatted(key));
             }
             if (FIXED.contains(key)) {
-                throw new IllegalArgumentException("'%s' is set by the benchmark and cannot be overridden".formatted(key));
+                throw new IllegalArgumentException(
+                        "'%s' is set by the benchmark and cannot be overridden".formatted(key));
             }
         }
         for (PublishMode mode : PublishMode.values()) {

@@ -110,6 +110,9 @@ final class NatsServer {
                 "--cluster",
                 node.route(),
                 "--routes",
-                all.stream().filter(other -> !other.equals(node)).map(Node::route).collect(Collectors.joining(",")));
+                all.stream()
+                        .filter(other -> !other.equals(node))
+                        .map(Node::route)
+                        .collect(Collectors.joining(",")));
     }
 }

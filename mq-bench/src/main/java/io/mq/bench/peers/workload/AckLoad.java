@@ -42,7 +42,8 @@ final class AckLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The workers run in the background until they are closed.
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
+            throws IOException, InterruptedException {
         long messages = budget.storedMessages(BYTES);
         ConsumeLoad.store(client, topic, PublishMode.JOBS, messages, BYTES);
         SampledRate rate = new SampledRate(budget.warmUp(), budget.measured());

@@ -26,7 +26,8 @@ final class ConsumeLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
+            throws IOException, InterruptedException {
         long messages = budget.storedMessages(bytes);
         store(client, topic, PublishMode.BATCHED, messages, bytes);
         passes(client, topic, messages, budget.warmUp().toNanos());

@@ -39,7 +39,8 @@ class EndToEndLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The consumer runs in the background until it is closed.
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
+            throws IOException, InterruptedException {
         long warmUp = messages(budget.warmUp());
         long measured = messages(budget.measured());
         Delays delays = new Delays(probes() + warmUp, measured);

@@ -19,5 +19,6 @@ interface Load {
     }
 
     /** @param topic an existing empty topic */
-    List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException;
+    List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
+            throws IOException, InterruptedException;
 }

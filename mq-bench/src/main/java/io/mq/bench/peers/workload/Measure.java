@@ -10,8 +10,10 @@ public enum Measure {
     LATENCY("ms", List.of("p50", "p99", "p99.9"), 1, "%,.3f");
 
     private final String unit;
+
     @SuppressWarnings("ImmutableEnumChecker") // The lists come from List.of.
     private final List<String> figures;
+
     private final int main;
     private final String format;
 

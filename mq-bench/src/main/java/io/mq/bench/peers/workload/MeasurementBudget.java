@@ -16,12 +16,12 @@ public record MeasurementBudget(
         Duration firstWarmUp, Duration warmUp, Duration measured, long storedBytes, long storedMessagesMax) {
 
     /** The settings for a full benchmark. */
-    private static final MeasurementBudget FULL =
-            new MeasurementBudget(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(10), 1_000_000_000, 2_000_000);
+    private static final MeasurementBudget FULL = new MeasurementBudget(
+            Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(10), 1_000_000_000, 2_000_000);
 
     /** The settings for {@code --quick}, which runs all workloads on all brokers in under three minutes. */
-    private static final MeasurementBudget QUICK =
-            new MeasurementBudget(Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(2), 100_000_000, 400_000);
+    private static final MeasurementBudget QUICK = new MeasurementBudget(
+            Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(2), 100_000_000, 400_000);
 
     /**
      * Returns the settings for a broker with the given node count. The first warm-up grows with the node count, because

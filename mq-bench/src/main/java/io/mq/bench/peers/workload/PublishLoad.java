@@ -28,7 +28,8 @@ final class PublishLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget) throws IOException, InterruptedException {
+    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
+            throws IOException, InterruptedException {
         return List.of(rate(client, topic, budget.warmUp(), budget.measured()));
     }
 

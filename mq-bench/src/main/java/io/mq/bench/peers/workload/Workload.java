@@ -30,6 +30,7 @@ public enum Workload {
     private static final int WARM_UP_BYTES = 100;
 
     private final String label;
+
     @SuppressWarnings("ImmutableEnumChecker") // Every Load implementation is immutable.
     private final Load load;
 

@@ -1,7 +1,5 @@
 package io.mq.client.internal.connection;
 
-import io.mq.client.internal.support.DaemonThreads;
-
 import io.grpc.CallCredentials;
 import io.grpc.CallCredentials.MetadataApplier;
 import io.grpc.CallCredentials.RequestInfo;
@@ -9,6 +7,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.SecurityLevel;
 import io.grpc.Status;
+import io.mq.client.internal.support.DaemonThreads;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -102,7 +101,8 @@ public final class AuthCredentials {
             headers.put(AUTHORIZATION, header.get());
         } catch (RuntimeException e) {
             // Fail with a retryable status, because the token provider may be only temporarily unavailable.
-            call.fail(Status.UNAVAILABLE.withDescription("cannot obtain a token").withCause(e));
+            call.fail(
+                    Status.UNAVAILABLE.withDescription("cannot obtain a token").withCause(e));
             return;
         }
         call.apply(headers);

@@ -2,7 +2,6 @@ package io.mq.client.internal.connection;
 
 import io.mq.client.internal.support.DaemonThreads;
 import io.mq.client.internal.support.Errors;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;

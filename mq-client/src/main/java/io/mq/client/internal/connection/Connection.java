@@ -1,10 +1,9 @@
 package io.mq.client.internal.connection;
 
-import io.mq.client.internal.support.Backoff;
-import io.mq.client.internal.support.Waiting;
-
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

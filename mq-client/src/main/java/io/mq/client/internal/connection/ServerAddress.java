@@ -21,7 +21,8 @@ public record ServerAddress(String host, int port) {
         int port = found.matches() ? Integer.parseInt(found.group(2)) : 0;
         if (port < 1 || port > PORT_MAX) {
             throw new IllegalArgumentException(
-                    "\"%s\" is not a valid address: expected host:port, with a port of 1 to %d".formatted(text, PORT_MAX));
+                    "\"%s\" is not a valid address: expected host:port, with a port of 1 to %d"
+                            .formatted(text, PORT_MAX));
         }
         return new ServerAddress(found.group(1), port);
     }

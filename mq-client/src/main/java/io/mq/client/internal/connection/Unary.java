@@ -1,11 +1,10 @@
 package io.mq.client.internal.connection;
 
-import io.mq.client.internal.support.Errors;
-
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.mq.client.internal.support.Errors;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes unary gRPC calls with the client's deadline. */

@@ -1,9 +1,8 @@
 package io.mq.client.internal.consumer;
 
+import io.mq.batch.RecordBatch;
 import io.mq.client.ConsumedBatch;
 import io.mq.client.TopicPartition;
-
-import io.mq.batch.RecordBatch;
 import io.mq.proto.Position;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -3,7 +3,6 @@ package io.mq.client.internal.consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
-
 import io.mq.client.internal.consumer.AssignmentEvent.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

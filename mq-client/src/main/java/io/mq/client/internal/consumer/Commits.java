@@ -2,7 +2,6 @@ package io.mq.client.internal.consumer;
 
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.stream.ConsumeCall;
-
 import io.mq.proto.Committed;
 import java.util.ArrayList;
 import java.util.Iterator;

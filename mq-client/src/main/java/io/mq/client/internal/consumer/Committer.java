@@ -5,10 +5,9 @@ import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.consumer.Commits.Pending;
 import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.support.Errors;
-
-import io.mq.client.internal.consumer.Commits.Pending;
 import io.mq.proto.Committed;
 import io.mq.proto.ConsumeCommit;
 import java.util.List;

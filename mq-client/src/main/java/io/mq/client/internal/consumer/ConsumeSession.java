@@ -9,11 +9,10 @@ import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.stream.ConsumeMethod;
+import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.client.internal.stream.HeartbeatMonitor;
 import io.mq.client.internal.stream.ReconnectingStream;
 import io.mq.client.internal.support.Reasons;
-
-import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.proto.Assigned;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
@@ -36,7 +35,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
  */
-public final class ConsumeSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall>, Committer.Streams {
+public final class ConsumeSession
+        implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall>, Committer.Streams {
 
     private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
@@ -87,7 +87,8 @@ public final class ConsumeSession implements ConsumeCall.Owner, ReconnectingStre
         this.committer = new Committer(config, connection, lock, assignments, this, this::settled);
         this.stream = new ReconnectingStream<>(connection, this);
         this.silence = new HeartbeatMonitor(connection.loop(), stream);
-        this.shardStreams = new ShardStreams(config, connection, new ShardStreams.Parts(this, lock, assignments, buffer));
+        this.shardStreams =
+                new ShardStreams(config, connection, new ShardStreams.Parts(this, lock, assignments, buffer));
         this.consumerId = config.consumerId();
     }
 

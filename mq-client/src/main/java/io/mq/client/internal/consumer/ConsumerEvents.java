@@ -16,7 +16,8 @@ public final class ConsumerEvents {
     private final Assignments assignments;
     private final ConsumeSession session;
 
-    public ConsumerEvents(ConsumerConfig config, Connection connection, Assignments assignments, ConsumeSession session) {
+    public ConsumerEvents(
+            ConsumerConfig config, Connection connection, Assignments assignments, ConsumeSession session) {
         this.config = config;
         this.connection = connection;
         this.assignments = assignments;

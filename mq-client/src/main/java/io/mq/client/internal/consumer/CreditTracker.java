@@ -1,9 +1,8 @@
 package io.mq.client.internal.consumer;
 
+import io.mq.batch.RecordBatch;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.internal.stream.ReceivedBatches;
-
-import io.mq.batch.RecordBatch;
 import io.mq.proto.Credit;
 import java.util.List;
 import java.util.Optional;

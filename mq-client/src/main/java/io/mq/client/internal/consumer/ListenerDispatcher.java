@@ -6,9 +6,8 @@ import io.mq.client.MessageListener;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
-import io.mq.client.internal.support.Backoff;
-
 import io.mq.client.internal.consumer.AssignmentEvent.Change;
+import io.mq.client.internal.support.Backoff;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -143,7 +142,10 @@ public final class ListenerDispatcher {
                 listener.onMessage(message);
             } catch (Exception | Error e) {
                 Duration delay = backoff.next();
-                LOG.log(Level.WARNING, "A listener failed on " + message + ", which will be redelivered in " + delay, e);
+                LOG.log(
+                        Level.WARNING,
+                        "A listener failed on " + message + ", which will be redelivered in " + delay,
+                        e);
                 ConsumedBatch rest = batch.part(message.offset(), batch.nextOffset());
                 ClientLoop.Timer unused =
                         connection.loop().after(delay, () -> executor.execute(() -> resume(partition, rest, backoff)));

@@ -1,7 +1,6 @@
 package io.mq.client.internal.consumer;
 
 import io.mq.client.TopicPartition;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

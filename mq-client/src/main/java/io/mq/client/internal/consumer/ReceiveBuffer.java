@@ -1,12 +1,11 @@
 package io.mq.client.internal.consumer;
 
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
 import io.mq.client.ConsumedBatch;
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.stream.ReceivedBatches;
-
-import io.mq.batch.InvalidBatchException;
-import io.mq.batch.RecordBatch;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;

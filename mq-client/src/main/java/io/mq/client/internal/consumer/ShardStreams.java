@@ -3,7 +3,6 @@ package io.mq.client.internal.consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.connection.Connection;
-
 import io.mq.proto.Assigned;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
@@ -115,7 +114,9 @@ final class ShardStreams {
 
     /** Asks the shard's leader to stop sending messages of this partition. */
     void stop(TopicPartition name) {
-        assignments.reading(name).ifPresent(partition -> of(name).ifPresent(shardStream -> shardStream.stop(partition)));
+        assignments
+                .reading(name)
+                .ifPresent(partition -> of(name).ifPresent(shardStream -> shardStream.stop(partition)));
     }
 
     /** Suspends the partitions that the group coordinator has not assigned again by its first heartbeat. */
@@ -143,7 +144,8 @@ final class ShardStreams {
 
     boolean isCreditDue() {
         return !byShard.isEmpty()
-                && byShard.values().stream().anyMatch(shardStream -> shardStream.credit().isDue());
+                && byShard.values().stream()
+                        .anyMatch(shardStream -> shardStream.credit().isDue());
     }
 
     void giveCredit() {

@@ -4,7 +4,6 @@ import io.mq.client.Durability;
 import io.mq.client.MqException;
 import io.mq.client.Published;
 import io.mq.client.internal.connection.Callbacks;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

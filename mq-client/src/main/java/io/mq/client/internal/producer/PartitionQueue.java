@@ -1,9 +1,8 @@
 package io.mq.client.internal.producer;
 
+import io.mq.batch.Record;
 import io.mq.client.MqException;
 import io.mq.client.SendCallback;
-
-import io.mq.batch.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

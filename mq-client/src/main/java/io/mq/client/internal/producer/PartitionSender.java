@@ -1,7 +1,6 @@
 package io.mq.client.internal.producer;
 
 import io.mq.client.MqException;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,11 +1,10 @@
 package io.mq.client.internal.producer;
 
-import io.mq.client.SendCallback;
-
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.client.SendCallback;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,6 @@ package io.mq.client.internal.producer;
 
 import io.mq.client.MqException;
 import io.mq.client.internal.support.Reasons;
-
 import io.mq.proto.PublishStreamInit;
 import java.util.OptionalInt;
 

@@ -1,13 +1,12 @@
 package io.mq.client.internal.producer;
 
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ReconnectingStream;
 import io.mq.client.internal.support.Errors;
-
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.mq.proto.FrameResult;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;

@@ -4,7 +4,6 @@ import io.mq.client.MqException;
 import io.mq.client.Published;
 import io.mq.client.SendCallback;
 import io.mq.client.internal.connection.CallbackFuture;
-
 import java.util.concurrent.CompletableFuture;
 
 /** The future for one sent message. It also serves as the message's callback, which saves an allocation per message. */

@@ -1,5 +1,6 @@
 package io.mq.client.internal.producer;
 
+import io.mq.batch.RecordBatch;
 import io.mq.client.Durability;
 import io.mq.client.MqException;
 import io.mq.client.ProducerConfig;
@@ -9,8 +10,6 @@ import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.ProtoEnums;
 import io.mq.client.internal.support.Reasons;
-
-import io.mq.batch.RecordBatch;
 import io.mq.proto.FrameResult;
 import io.mq.proto.PartitionSequence;
 import io.mq.proto.PublishStreamReady;
@@ -82,8 +81,9 @@ final class PublishPipeline implements PublishSession.Owner {
         this.connection = connection;
         this.budget = budget;
         this.builders = builders;
-        ProducerEpochTracker epochs =
-                config.producerId().isPresent() ? ProducerEpochTracker.ofGivenNumber() : ProducerEpochTracker.ofNewNumber();
+        ProducerEpochTracker epochs = config.producerId().isPresent()
+                ? ProducerEpochTracker.ofGivenNumber()
+                : ProducerEpochTracker.ofNewNumber();
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = new DeliveryReports(budget, connection.callbacks());
         this.retry = connection.backoff();

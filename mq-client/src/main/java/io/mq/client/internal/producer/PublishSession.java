@@ -5,7 +5,6 @@ import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ReconnectingStream;
 import io.mq.client.internal.support.Errors;
-
 import io.mq.proto.FrameResult;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
@@ -49,7 +48,8 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
      * @param epochs the epoch state of the producer id; unused if the id is 0, which means that the producer is not
      *     idempotent
      */
-    PublishSession(String topic, long producerId, ProducerEpochTracker epochs, int shard, Connection connection, Owner owner) {
+    PublishSession(
+            String topic, long producerId, ProducerEpochTracker epochs, int shard, Connection connection, Owner owner) {
         this.init = PublishStreamInit.newBuilder()
                 .setTopic(topic)
                 .setProducerId(producerId)

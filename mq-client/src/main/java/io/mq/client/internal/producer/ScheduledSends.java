@@ -1,14 +1,13 @@
 package io.mq.client.internal.producer;
 
+import com.google.protobuf.ByteString;
+import io.mq.batch.Record;
 import io.mq.client.ProducerConfig;
 import io.mq.client.Scheduled;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.ProtoEnums;
-
-import com.google.protobuf.ByteString;
-import io.mq.batch.Record;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;

@@ -3,7 +3,6 @@ package io.mq.client.internal.producer;
 import io.mq.client.MqException;
 import io.mq.client.ProducerConfig;
 import io.mq.client.internal.connection.Connection;
-
 import io.mq.proto.PublishStreamReady;
 import java.util.List;
 import java.util.Map;

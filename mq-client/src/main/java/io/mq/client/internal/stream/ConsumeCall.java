@@ -1,15 +1,14 @@
 package io.mq.client.internal.stream;
 
-import io.mq.client.MqException;
-import io.mq.client.TopicPartition;
-import io.mq.client.internal.connection.Connection;
-import io.mq.client.internal.support.Errors;
-
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
+import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ConsumeMethod.Event;
+import io.mq.client.internal.support.Errors;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -45,7 +44,8 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
     }
 
     /** Creates a call without starting it. */
-    public static ConsumeCall create(Connection connection, MethodDescriptor<ConsumeRequest, Event> method, Owner owner) {
+    public static ConsumeCall create(
+            Connection connection, MethodDescriptor<ConsumeRequest, Event> method, Owner owner) {
         return new ConsumeCall(connection.channel().newCall(method, connection.streamOptions()), owner);
     }
 

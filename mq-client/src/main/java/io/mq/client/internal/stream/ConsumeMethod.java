@@ -25,9 +25,10 @@ public final class ConsumeMethod {
                     .build();
 
     /** The descriptor of {@code Join}, which uses the same message types as {@code Consume}. */
-    public static final MethodDescriptor<ConsumeRequest, Event> JOIN = MessageQueueServiceGrpc.getJoinMethod().toBuilder(
-                    DESCRIPTOR.getRequestMarshaller(), DESCRIPTOR.getResponseMarshaller())
-            .build();
+    public static final MethodDescriptor<ConsumeRequest, Event> JOIN =
+            MessageQueueServiceGrpc.getJoinMethod().toBuilder(
+                            DESCRIPTOR.getRequestMarshaller(), DESCRIPTOR.getResponseMarshaller())
+                    .build();
 
     private ConsumeMethod() {}
 

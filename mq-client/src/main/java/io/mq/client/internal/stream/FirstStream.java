@@ -4,7 +4,6 @@ import io.mq.client.MqException;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Errors;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -2,7 +2,6 @@ package io.mq.client.internal.stream;
 
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.support.Times;
-
 import io.mq.proto.ConsumeReady;
 import java.time.Duration;
 

@@ -1,11 +1,10 @@
 package io.mq.client.internal.stream;
 
-import io.mq.client.TopicPartition;
-
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
+import io.mq.client.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

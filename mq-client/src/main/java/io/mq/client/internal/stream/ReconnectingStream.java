@@ -1,5 +1,7 @@
 package io.mq.client.internal.stream;
 
+import io.grpc.ManagedChannel;
+import io.grpc.Status.Code;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.ClientLoop;
@@ -8,9 +10,6 @@ import io.mq.client.internal.connection.Route;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Reasons;
-
-import io.grpc.ManagedChannel;
-import io.grpc.Status.Code;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

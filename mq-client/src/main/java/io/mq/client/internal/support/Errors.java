@@ -1,8 +1,5 @@
 package io.mq.client.internal.support;
 
-import io.mq.client.MqException;
-import io.mq.client.TopicPartition;
-
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -11,6 +8,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.protobuf.StatusProto;
+import io.mq.client.MqException;
+import io.mq.client.TopicPartition;
 import io.mq.proto.Failed;
 import java.time.Duration;
 import java.util.Map;
@@ -139,7 +138,8 @@ public final class Errors {
         String text = "the server did not respond within " + deadline;
         return of(
                 Status.DEADLINE_EXCEEDED
-                        .withDescription(last == null ? text : text + "; the last attempt failed with: " + last.getMessage())
+                        .withDescription(
+                                last == null ? text : text + "; the last attempt failed with: " + last.getMessage())
                         .withCause(last),
                 new Metadata());
     }
@@ -200,6 +200,11 @@ public final class Errors {
     }
 
     public static MqException corrupt(TopicPartition partition, String damage) {
-        return own(Code.DATA_LOSS, "CORRUPT_DATA", "received a corrupt batch from %s: %s".formatted(partition, damage), true, false);
+        return own(
+                Code.DATA_LOSS,
+                "CORRUPT_DATA",
+                "received a corrupt batch from %s: %s".formatted(partition, damage),
+                true,
+                false);
     }
 }

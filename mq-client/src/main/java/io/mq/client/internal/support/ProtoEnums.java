@@ -2,7 +2,6 @@ package io.mq.client.internal.support;
 
 import io.mq.client.DeliveryState;
 import io.mq.client.Durability;
-
 import java.util.Optional;
 
 /** Converts between the public enums and their protobuf counterparts, without adding methods to the public API. */

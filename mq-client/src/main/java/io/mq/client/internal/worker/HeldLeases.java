@@ -1,12 +1,11 @@
 package io.mq.client.internal.worker;
 
+import com.google.protobuf.ByteString;
 import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
 import io.mq.client.SettleException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Times;
-
-import com.google.protobuf.ByteString;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;

@@ -2,7 +2,6 @@ package io.mq.client.internal.worker;
 
 import io.mq.client.LeasedMessage;
 import io.mq.client.internal.support.Times;
-
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
 import io.mq.client.internal.support.DaemonThreads;
-
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.lang.System.Logger;

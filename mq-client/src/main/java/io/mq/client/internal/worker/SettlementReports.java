@@ -6,7 +6,6 @@ import io.mq.client.MqException;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettlementListener;
 import io.mq.client.internal.connection.Callbacks;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

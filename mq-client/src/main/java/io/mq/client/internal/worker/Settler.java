@@ -8,7 +8,6 @@ import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.ProtoEnums;
-
 import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
@@ -92,7 +91,8 @@ final class Settler {
      * Queues a lease. Its settlement is sent if it has one when the frame is built, and otherwise a renewal is sent.
      */
     void add(Lease lease) {
-        PendingSettlements queue = lines.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
+        PendingSettlements queue =
+                lines.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
         queue.waiting.add(lease);
         if (!queue.busy) {
             due.add(queue);

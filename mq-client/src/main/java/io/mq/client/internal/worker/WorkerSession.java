@@ -8,12 +8,11 @@ import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.stream.ConsumeMethod;
+import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.client.internal.stream.HeartbeatMonitor;
 import io.mq.client.internal.stream.ReconnectingStream;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
-
-import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;

@@ -1,13 +1,12 @@
 package io.mq.core.broker.encryption;
 
-import io.mq.core.broker.shard.Shard;
-
-import io.mq.batch.RecordBatch;
 import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicKey;
-import io.mq.core.encryption.Keyring;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

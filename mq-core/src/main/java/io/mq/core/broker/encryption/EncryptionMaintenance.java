@@ -3,18 +3,17 @@ package io.mq.core.broker.encryption;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.TopicKey;
-import io.mq.core.encryption.Keyring;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -163,7 +162,11 @@ public final class EncryptionMaintenance {
 
     private static void logged(Shard shard, CompletableFuture<?> change) {
         var unused = change.exceptionally(e -> {
-            LOG.log(Level.DEBUG, "Encryption maintenance of shard {0} will be retried: {1}", shard.number(), e.toString());
+            LOG.log(
+                    Level.DEBUG,
+                    "Encryption maintenance of shard {0} will be retried: {1}",
+                    shard.number(),
+                    e.toString());
             return null;
         });
     }

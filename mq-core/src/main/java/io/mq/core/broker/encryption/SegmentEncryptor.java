@@ -1,16 +1,15 @@
 package io.mq.core.broker.encryption;
 
+import io.mq.batch.BatchCipher;
+import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
-import io.mq.batch.BatchCipher;
-import io.mq.batch.RecordBatch;
-import io.mq.batch.EncryptedBatch;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
-import io.mq.core.encryption.Keyring;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
 import java.io.IOException;
@@ -87,7 +86,10 @@ final class SegmentEncryptor {
                     }
                     plain += bytes;
                 } catch (NoSuchFileException e) {
-                    LOG.log(Level.DEBUG, "Retention deleted a segment while it was being encrypted: {0}", e.getMessage());
+                    LOG.log(
+                            Level.DEBUG,
+                            "Retention deleted a segment while it was being encrypted: {0}",
+                            e.getMessage());
                 } catch (CorruptFileException e) {
                     if (damaged.add(log.get())) {
                         LOG.log(Level.WARNING, "Cannot encrypt a damaged segment: {0}", e.getMessage());
@@ -129,7 +131,8 @@ final class SegmentEncryptor {
         if (batch.isEncrypted()) {
             return batch;
         }
-        RecordBatch encrypted = EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), keyId, cipher);
+        RecordBatch encrypted =
+                EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), keyId, cipher);
         encrypted.stamp(batch.baseOffset(), batch.leaderEpoch());
         try {
             RecordBatch opened = EncryptedBatch.decrypt(

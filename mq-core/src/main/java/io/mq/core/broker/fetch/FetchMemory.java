@@ -64,7 +64,8 @@ final class FetchMemory {
      */
     private void check() {
         if (!budget.test(Math.max(loadedBytes, contentBytes) + overheadBytes)) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "there is not enough memory for these messages now; try again later");
+            throw BrokerException.of(
+                    Reason.BROKER_BUSY, "there is not enough memory for these messages now; try again later");
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.mq.core.broker.fetch;
 
-import io.mq.core.broker.shard.Shards;
-
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.core.broker.shard.Shards;
 import io.mq.core.delivery.BatchCutter;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryAttempts;
@@ -253,8 +252,8 @@ public final class MessageFetcher {
             return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset);
         }
         DeliveryFilter filter = filter(topic);
-        BatchCutter.Cut cut =
-                new BatchCutter(filter, id, log, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE).cut(slice, offset);
+        BatchCutter.Cut cut = new BatchCutter(filter, id, log, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE)
+                .cut(slice, offset);
         return cut.slice().isEmpty()
                 ? new Step<>(null, filter.resumeAt(log, slice, cut.nextOffset()))
                 : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());

@@ -2,11 +2,10 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.DeliveryRole;
-import io.mq.core.delivery.SubscriptionAdmission;
 import io.mq.core.delivery.SubscribeRequest;
+import io.mq.core.delivery.SubscriptionAdmission;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import java.lang.System.Logger;
@@ -84,7 +83,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      * @param name the group name, or the topic name for a consumer without a group
      */
     public Optional<BrokerException> refusalAsCoordinator(String name) {
-        return unless(Boolean.TRUE.equals(isOpen.get(shards.coordinatorShard(name).number())), NOT_LEADING);
+        return unless(
+                Boolean.TRUE.equals(isOpen.get(shards.coordinatorShard(name).number())), NOT_LEADING);
     }
 
     private static Optional<BrokerException> unless(boolean isServed, String text) {

@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.SubscribeRequest;

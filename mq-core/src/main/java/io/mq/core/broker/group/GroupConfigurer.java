@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
@@ -37,7 +36,11 @@ public final class GroupConfigurer {
     private final InstantSource clock;
 
     public GroupConfigurer(
-            Shards shards, GroupLimiter limiter, Subscriptions subscriptions, GroupStarter starter, InstantSource clock) {
+            Shards shards,
+            GroupLimiter limiter,
+            Subscriptions subscriptions,
+            GroupStarter starter,
+            InstantSource clock) {
         this.shards = shards;
         this.limiter = limiter;
         this.subscriptions = subscriptions;

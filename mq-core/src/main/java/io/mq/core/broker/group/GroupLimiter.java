@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
@@ -73,7 +72,8 @@ public final class GroupLimiter {
      */
     public void forgetSomeIdle() {
         Set<String> coordinated = state.groups();
-        coordinated.removeIf(group -> !shards.coordinatorShard(group).leadership().isLeading());
+        coordinated.removeIf(
+                group -> !shards.coordinatorShard(group).leadership().isLeading());
         var unused = forgetIdle(coordinated, FORGOTTEN_AT_ONCE);
     }
 

@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FirstOffsets;

@@ -1,10 +1,9 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
-import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.FeatureLevels;

@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.GroupAssigner;
@@ -57,7 +56,8 @@ public final class PartitionAssigner implements GroupAssigner {
      * a time and keep their partitions, so the old coordinator must not reassign those partitions.
      */
     private CompletableFuture<Long> submitAsCoordinator(Shard shard, AssignPartitionCommand command) {
-        return admission.refusalAsCoordinator(command.group())
+        return admission
+                .refusalAsCoordinator(command.group())
                 .map(CompletableFuture::<Long>failedFuture)
                 .orElseGet(() -> shard.journal().submit(command));
     }

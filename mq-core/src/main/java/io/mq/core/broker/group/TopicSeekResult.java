@@ -1,7 +1,6 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.broker.topic.TopicDescription;
-
 import io.mq.core.command.SeekCommand;
 import java.util.List;
 

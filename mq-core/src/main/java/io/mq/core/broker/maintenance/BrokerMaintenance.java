@@ -10,7 +10,6 @@ import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicPropagator;
-
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;

@@ -1,13 +1,12 @@
 package io.mq.core.broker.maintenance;
 
-import io.mq.core.broker.shard.Shard;
-import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AdvanceLogStartCommand;
-import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.QueueMaintenance;
@@ -42,7 +41,8 @@ final class RetentionEnforcer {
     private final QueueMaintenance queues;
     private final InstantSource clock;
 
-    RetentionEnforcer(Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
+    RetentionEnforcer(
+            Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
         this.shards = shards;
         this.defaults = defaults;
         this.queues = queues;

@@ -1,22 +1,21 @@
 package io.mq.core.broker.publish;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shards;
-
-import io.mq.batch.RecordBatch;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.Due;
-import io.mq.core.message.SideLogKind;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
+import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.StateMemory;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package io.mq.core.broker.publish;
 
-import io.mq.core.broker.shard.Limits;
-import io.mq.core.broker.shard.Shard;
-import io.mq.core.broker.shard.Shards;
-
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Partitioner;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RegionBuffers;
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

@@ -1,13 +1,12 @@
 package io.mq.core.broker.publish;
 
-import io.mq.core.broker.shard.Limits;
-import io.mq.core.broker.shard.Shards;
-import io.mq.core.broker.topic.Topics;
-
 import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

@@ -1,11 +1,10 @@
 package io.mq.core.broker.shard;
 
 import io.mq.core.broker.metrics.BrokerListener;
-
 import io.mq.core.cluster.Leadership;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
-import io.mq.core.encryption.Keyring;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.UUID;

@@ -44,7 +44,8 @@ public record BrokerThreads(
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     public static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
-        ScheduledThreadPoolExecutor maintenance = new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-upkeep"));
+        ScheduledThreadPoolExecutor maintenance =
+                new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-upkeep"));
         maintenance.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         maintenance.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         return new BrokerThreads(

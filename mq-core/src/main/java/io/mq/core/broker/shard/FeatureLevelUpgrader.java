@@ -33,7 +33,8 @@ public final class FeatureLevelUpgrader {
      * @param delay how long all nodes must support a level before it is raised; ignored while no data is stored
      * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
      */
-    public FeatureLevelUpgrader(Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
+    public FeatureLevelUpgrader(
+            Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
         this.shards = shards;
         this.isKnownToAll = isKnownToAll;
         this.delay = delay;
@@ -89,13 +90,15 @@ public final class FeatureLevelUpgrader {
     }
 
     private static CompletableFuture<Integer> raise(Shard shard) {
-        return shard.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).thenApply(level -> {
-            LOG.log(
-                    Level.INFO,
-                    "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
-                    shard.number(),
-                    level);
-            return level;
-        });
+        return shard.journal()
+                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
+                .thenApply(level -> {
+                    LOG.log(
+                            Level.INFO,
+                            "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
+                            shard.number(),
+                            level);
+                    return level;
+                });
     }
 }

@@ -15,7 +15,8 @@ import java.nio.file.Path;
  *
  * @param directory the directory of the journal files
  */
-public record FileJournalSource(JournalConfig config, ShardData.Platform platform, Path directory, JournalListener listener)
+public record FileJournalSource(
+        JournalConfig config, ShardData.Platform platform, Path directory, JournalListener listener)
         implements JournalSource {
 
     @Override

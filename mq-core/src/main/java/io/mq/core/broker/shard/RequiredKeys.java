@@ -3,8 +3,8 @@ package io.mq.core.broker.shard;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.UseMasterKeyCommand;
-import io.mq.core.error.StartupException;
 import io.mq.core.encryption.Keyring;
+import io.mq.core.error.StartupException;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TopicKeys;
 

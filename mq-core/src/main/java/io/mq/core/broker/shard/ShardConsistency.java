@@ -36,7 +36,8 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
      * @throws StartupException if the checkpoint or the journal is missing or too old
      * @throws CorruptFileException if the journal is damaged
      */
-    public void requireCheckpointAndJournal(Optional<LogPosition> checkpoint, Consumer<Command<?>> seen) throws IOException {
+    public void requireCheckpointAndJournal(Optional<LogPosition> checkpoint, Consumer<Command<?>> seen)
+            throws IOException {
         long saved = directory.lastCheckpoint().read();
         long applied = checkpoint.map(LogPosition::index).orElse(0L);
         boolean hasTopics = !directory.topicDirectories().isEmpty();
@@ -71,10 +72,12 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
 
     private StartupException oldCheckpoint(Optional<LogPosition> checkpoint, long saved, Throwable cause) {
         String finding = checkpoint
-                .map(found -> "is older than the stored messages: it ends at index %d, but a checkpoint at index %d was saved"
-                        .formatted(found.index(), saved))
+                .map(found ->
+                        "is older than the stored messages: it ends at index %d, but a checkpoint at index %d was saved"
+                                .formatted(found.index(), saved))
                 .orElse("is missing");
-        return refusal("%s %s, and it cannot be rebuilt from a journal".formatted(directory.checkpoint(), finding), cause);
+        return refusal(
+                "%s %s, and it cannot be rebuilt from a journal".formatted(directory.checkpoint(), finding), cause);
     }
 
     private void requireCurrentJournal() throws IOException {

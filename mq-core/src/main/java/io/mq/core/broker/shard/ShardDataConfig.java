@@ -33,7 +33,8 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
         int groupCommitBytes = Math.min(GROUP_COMMIT_BYTES_MAX, fileBytes / 4);
         int queueBytes = (int) Math.min(Integer.MAX_VALUE, memory.of(Share.JOURNAL));
         return new ShardDataConfig(
-                new JournalConfig(fileBytes, groupCommitBytes, Math.max(groupCommitBytes, queueBytes), PLACED_BYTES_MIN),
+                new JournalConfig(
+                        fileBytes, groupCommitBytes, Math.max(groupCommitBytes, queueBytes), PLACED_BYTES_MIN),
                 configuration.get(StorageSettings.OPEN_FILES_MAX),
                 memory.of(Share.TAIL_CACHE));
     }

@@ -125,7 +125,8 @@ public final class Shards {
     /**
      * Like {@link #withTopic}, but also catches up if the partition is unknown, because it may just have been added.
      */
-    public <T> CompletableFuture<T> withPartition(String name, int partition, Function<Topic, CompletableFuture<T>> action) {
+    public <T> CompletableFuture<T> withPartition(
+            String name, int partition, Function<Topic, CompletableFuture<T>> action) {
         Optional<Topic> known = state.topic(name).filter(topic -> partition < topic.partitions());
         return known.isPresent() || all.size() == 1
                 ? action.apply(known.orElseGet(() -> state.requireTopic(name)))

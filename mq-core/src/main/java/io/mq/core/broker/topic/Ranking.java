@@ -40,7 +40,8 @@ public record Ranking<T>(Function<T, String> nameOf, Optional<ToDoubleFunction<T
         try {
             return new Rank(Double.parseDouble(token.substring(0, Math.max(0, end))), token.substring(end + 1));
         } catch (NumberFormatException e) {
-            throw Bounds.invalid("page_token", "must be the token returned with the previous page, used with the same sort");
+            throw Bounds.invalid(
+                    "page_token", "must be the token returned with the previous page, used with the same sort");
         }
     }
 }

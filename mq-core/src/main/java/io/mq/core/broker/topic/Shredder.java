@@ -2,11 +2,10 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.Shards;
-
+import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.encryption.Keyring;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -88,7 +87,8 @@ public final class Shredder {
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()
                 .thenApply(done -> requireSpareKey())
-                .thenCompose(spare -> EncryptionMaintenance.use(shards.catalog(), spare).thenApply(before -> spare))
+                .thenCompose(spare ->
+                        EncryptionMaintenance.use(shards.catalog(), spare).thenApply(before -> spare))
                 .exceptionally(failure -> {
                     throw BrokerException.of(
                             Reason.OUTCOME_UNKNOWN,

@@ -2,7 +2,6 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PutTopicCommand;

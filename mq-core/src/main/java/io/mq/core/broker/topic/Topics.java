@@ -4,7 +4,6 @@ import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
-
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.CreateTopicCommand;
@@ -18,8 +17,8 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.StateView;
 import io.mq.core.state.DelayIndex;
+import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.time.InstantSource;

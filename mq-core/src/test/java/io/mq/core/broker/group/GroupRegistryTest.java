@@ -1,11 +1,10 @@
 package io.mq.core.broker.group;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.DeleteGroupCommand;

@@ -1,14 +1,13 @@
 package io.mq.core.broker.group;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.Barriers;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.shard.SlowJournal;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.PutTopicCommand;

@@ -1,11 +1,10 @@
 package io.mq.core.broker.group;
 
-import io.mq.core.broker.BrokerFixture;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.Subscription;

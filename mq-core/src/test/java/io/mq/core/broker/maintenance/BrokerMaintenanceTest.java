@@ -1,11 +1,10 @@
 package io.mq.core.broker.maintenance;
 
-import io.mq.core.broker.BrokerFixture;
-import io.mq.core.broker.metrics.BrokerListener;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;

@@ -1,14 +1,13 @@
 package io.mq.core.broker.publish;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.broker.shard.Barriers;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.shard.SlowJournal;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.AdoptProducerCommand;

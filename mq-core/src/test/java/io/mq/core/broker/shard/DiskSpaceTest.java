@@ -1,15 +1,14 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.broker.BrokerFixture;
-import io.mq.core.broker.BrokerHealth;
-import io.mq.core.broker.publish.Durability;
-import io.mq.core.broker.publish.PublishRequest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.BrokerHealth;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;

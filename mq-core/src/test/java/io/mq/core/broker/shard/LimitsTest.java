@@ -1,9 +1,5 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.broker.BrokerFixture;
-import io.mq.core.broker.publish.ProducerOpenRequest;
-import io.mq.core.broker.publish.Published;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +8,9 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.config.Setting;
 import io.mq.core.config.Settings;
 import io.mq.core.delivery.RecordingSubscriber;

@@ -1,13 +1,12 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.broker.Broker;
-import io.mq.core.broker.BrokerFixture;
-import io.mq.core.broker.publish.ProducerOpenRequest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;

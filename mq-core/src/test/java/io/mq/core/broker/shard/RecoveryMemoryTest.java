@@ -15,9 +15,10 @@ import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.StateMachine;
+import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
@@ -27,7 +28,6 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.encryption.Keyring;
 import io.mq.core.state.StateListener;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.ShardDirectory;
@@ -85,8 +85,8 @@ class RecoveryMemoryTest {
                                 0,
                                 RetryPolicy.DEFAULTS,
                                 LongStream.range(0, MESSAGES)
-                                        .mapToObj(offset ->
-                                                new MessageSettlement(offset, 1, verb, Optional.empty(), "x".repeat(200)))
+                                        .mapToObj(offset -> new MessageSettlement(
+                                                offset, 1, verb, Optional.empty(), "x".repeat(200)))
                                         .toList()));
             }
             if (isCheckpointed) {

@@ -85,7 +85,8 @@ public final class Upgrade {
         long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
         while (!REFUSAL.matcher(node.log()).find()) {
             if (System.nanoTime() > end) {
-                throw cluster.stuck("%s was downgraded after the upgrade was finished, but logged no refusal".formatted(node.id()));
+                throw cluster.stuck(
+                        "%s was downgraded after the upgrade was finished, but logged no refusal".formatted(node.id()));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -67,7 +67,8 @@ final class CatalogOperations {
         int chars = choices.upTo(METADATA_CHARS_MAX);
         app.begins("%d groups commit in %d partitions, with metadata of %d characters"
                 .formatted(groups, topic.partitions(), chars));
-        app.inParallel(4 * THREADS, groups, choices, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
+        app.inParallel(
+                4 * THREADS, groups, choices, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
         listAll(app);
     }
 
@@ -121,7 +122,8 @@ final class CatalogOperations {
         int filterTerms = choices.oneIn(2) ? 0 : choices.upTo(FILTER_TERMS_MAX);
         app.begins("%d %s groups on %d partitions, with filters of %d terms"
                 .formatted(groups, areQueues ? "queue" : "log", topic.partitions(), filterTerms));
-        app.inParallel(THREADS, topic.partitions(), choices, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
+        app.inParallel(
+                THREADS, topic.partitions(), choices, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
         app.inParallel(THREADS, groups, choices, (i, own) -> {
             String group = app.group("-" + i);
             if (filterTerms > 0) {

@@ -38,7 +38,8 @@ public final class HeavyOptions {
     @Option(
             names = "--stall-seconds",
             paramLabel = "N",
-            description = "Maximum publish-to-delivery latency for a bystander (a client with a light load). Default: 2.")
+            description =
+                    "Maximum publish-to-delivery latency for a bystander (a client with a light load). Default: 2.")
     int stallSeconds = 2;
 
     @Option(
@@ -54,7 +55,8 @@ public final class HeavyOptions {
                     "--load-seconds must be from 1 to %d, and --stall-seconds at least 1".formatted(LOAD_SECONDS_MAX));
         }
         if (serverJar != null && !Files.isRegularFile(serverJar)) {
-            return Optional.of("--server-jar=%s: not a file; specify the mq-server.jar of a built version".formatted(serverJar));
+            return Optional.of(
+                    "--server-jar=%s: not a file; specify the mq-server.jar of a built version".formatted(serverJar));
         }
         if (operations.contains(Operation.FULL_DISK) && !SmallDisk.isPossible()) {
             return Optional.of("--operations: full-disk needs root, mkfs.ext4 and loop devices; omit it");

@@ -141,7 +141,8 @@ public final class HeavyRun {
             applications.add(app);
             load.add(round.start(app.name(), () -> operation.run(app, own)));
         }
-        awaitLoad(round, load, Duration.ofMillis(choices.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
+        awaitLoad(
+                round, load, Duration.ofMillis(choices.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
         reportDeaths(round);
         Duration stall = judgeStalls(round);
         round.endByKilling(victim);

@@ -199,7 +199,8 @@ final class LifetimeOperations {
                                 .setName(topic.name())
                                 .build()));
                 app.expect(api -> Promise.breachIf(
-                        Application.ifPresent(() -> describe(api, topic)), topic.name() + " was deleted but exists again"));
+                        Application.ifPresent(() -> describe(api, topic)),
+                        topic.name() + " was deleted but exists again"));
                 return;
             }
             Application.ifPresent(() -> {

@@ -85,7 +85,10 @@ final class QueueOperations {
         Worker worker = new Worker(topic, createQueueGroup(app, ""));
         int workers = choices.upTo(WORKERS_MAX);
         app.inParallel(
-                workers, workers, choices, (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
+                workers,
+                workers,
+                choices,
+                (i, own) -> worker.work(own, List.of(Action.ACK, Action.ACK, Action.NACK), 20));
     }
 
     /** Creates a group with a long backoff and no circuit breaker, so that failed messages pile up. */

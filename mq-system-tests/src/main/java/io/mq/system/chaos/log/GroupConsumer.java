@@ -1,12 +1,5 @@
 package io.mq.system.chaos.log;
 
-import io.mq.system.chaos.workload.Calls;
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.FailedCalls;
-import io.mq.system.chaos.workload.GapClock;
-import io.mq.system.chaos.workload.GroupLedger;
-import io.mq.system.chaos.workload.Probe;
-
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.StatusRuntimeException;
@@ -14,6 +7,12 @@ import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.CommitOffsetResponse;
 import io.mq.proto.Message;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.chaos.workload.Calls;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.FailedCalls;
+import io.mq.system.chaos.workload.GapClock;
+import io.mq.system.chaos.workload.GroupLedger;
+import io.mq.system.chaos.workload.Probe;
 import java.util.Iterator;
 
 /** A group member that commits periodically and measures the gaps between deliveries. */

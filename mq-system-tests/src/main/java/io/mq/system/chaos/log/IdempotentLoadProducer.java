@@ -1,13 +1,12 @@
 package io.mq.system.chaos.log;
 
-import io.mq.system.chaos.workload.Pace;
-import io.mq.system.chaos.workload.TestMessage;
-
 import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
+import io.mq.system.chaos.workload.Pace;
+import io.mq.system.chaos.workload.TestMessage;
 import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;
@@ -45,7 +44,13 @@ final class IdempotentLoadProducer implements Closeable {
     private volatile MqException failure;
 
     private IdempotentLoadProducer(
-            List<String> addresses, Login login, String topic, int partition, long seed, Pace pace, PartitionLedger ledger) {
+            List<String> addresses,
+            Login login,
+            String topic,
+            int partition,
+            long seed,
+            Pace pace,
+            PartitionLedger ledger) {
         this.pace = pace;
         this.partition = partition;
         this.seed = seed;
@@ -57,8 +62,15 @@ final class IdempotentLoadProducer implements Closeable {
 
     /** Starts the client. The servers must keep their addresses across restarts. */
     static IdempotentLoadProducer start(
-            List<String> addresses, Login login, String topic, int partition, long seed, Pace pace, PartitionLedger ledger) {
-        IdempotentLoadProducer started = new IdempotentLoadProducer(addresses, login, topic, partition, seed, pace, ledger);
+            List<String> addresses,
+            Login login,
+            String topic,
+            int partition,
+            long seed,
+            Pace pace,
+            PartitionLedger ledger) {
+        IdempotentLoadProducer started =
+                new IdempotentLoadProducer(addresses, login, topic, partition, seed, pace, ledger);
         started.thread.start();
         return started;
     }

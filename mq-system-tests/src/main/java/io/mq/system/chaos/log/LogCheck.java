@@ -1,10 +1,5 @@
 package io.mq.system.chaos.log;
 
-import io.mq.system.chaos.workload.Calls;
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.TestMessage;
-
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Status.Code;
@@ -13,6 +8,10 @@ import io.mq.proto.Message;
 import io.mq.proto.PartitionDescription;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.chaos.workload.Calls;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.TestMessage;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -153,7 +152,10 @@ final class LogCheck {
         if (found.producer() != partition || !found.is(message.getPayload())) {
             findings.lost(1, place + " is damaged");
         } else if (!ledger.allows(message.getOffset(), found.sequence())) {
-            findings.lost(1, "%s has sequence number %d, but a different message was acknowledged there".formatted(place, found.sequence()));
+            findings.lost(
+                    1,
+                    "%s has sequence number %d, but a different message was acknowledged there"
+                            .formatted(place, found.sequence()));
         }
         if (found.sequence() >= 0) {
             checkOrder(found.sequence(), place, findings);

@@ -1,5 +1,11 @@
 package io.mq.system.chaos.log;
 
+import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeTopicRequest;
+import io.mq.proto.FetchOffsetsRequest;
+import io.mq.proto.GroupPartition;
+import io.mq.proto.PartitionDescription;
+import io.mq.proto.TopicConfig;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailedCalls;
@@ -7,13 +13,6 @@ import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.Workload;
-
-import io.mq.proto.CreateTopicRequest;
-import io.mq.proto.DescribeTopicRequest;
-import io.mq.proto.FetchOffsetsRequest;
-import io.mq.proto.GroupPartition;
-import io.mq.proto.PartitionDescription;
-import io.mq.proto.TopicConfig;
 import io.mq.testkit.process.Login;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -122,7 +121,8 @@ public final class LogWorkload implements Workload {
 
     private int rebalancingGroups;
 
-    private LogWorkload(long seed, List<ProducerMode> partitions, Pace serialPace, Pace pipelinedPace, Pace idempotentPace) {
+    private LogWorkload(
+            long seed, List<ProducerMode> partitions, Pace serialPace, Pace pipelinedPace, Pace idempotentPace) {
         this.seed = seed;
         this.partitions = partitions;
         this.idempotentPace = idempotentPace;
@@ -245,7 +245,9 @@ public final class LogWorkload implements Workload {
 
     /** Returns the number of partition assignments so far. */
     private long assignments() {
-        return rebalancing.values().stream().mapToLong(RebalancingGroup::assignments).sum();
+        return rebalancing.values().stream()
+                .mapToLong(RebalancingGroup::assignments)
+                .sum();
     }
 
     @Override
@@ -278,7 +280,10 @@ public final class LogWorkload implements Workload {
         }
         if (idempotent != null) {
             idempotent.close();
-            idempotent.failure().ifPresent(failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
+            idempotent
+                    .failure()
+                    .ifPresent(
+                            failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
         }
     }
 
@@ -357,7 +362,10 @@ public final class LogWorkload implements Workload {
         committed.forEach(partition -> offsets[partition.getPartition()] = partition.getCommittedOffset());
         for (int i = 0; i < offsets.length; i++) {
             if (!group.allowsCommitted(i, offsets[i])) {
-                findings.lost(1, "partition %d: committed offset %d is not between the last acknowledged and the last attempted commit".formatted(i, offsets[i]));
+                findings.lost(
+                        1,
+                        "partition %d: committed offset %d is not between the last acknowledged and the last attempted commit"
+                                .formatted(i, offsets[i]));
             }
         }
     }

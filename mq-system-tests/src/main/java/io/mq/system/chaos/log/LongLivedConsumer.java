@@ -1,11 +1,10 @@
 package io.mq.system.chaos.log;
 
-import io.mq.system.chaos.workload.GroupLedger;
-
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
+import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;

@@ -1,15 +1,14 @@
 package io.mq.system.chaos.log;
 
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailedCalls;
 import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.TestMessage;
-
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import io.mq.proto.PublishRequest;
-import io.mq.proto.PublishResponse;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -31,7 +30,8 @@ final class PipelinedProducer implements Client {
 
     private long next;
 
-    PipelinedProducer(String topic, int partition, long seed, Pace pace, PartitionLedger ledger, FailedCalls failedCalls) {
+    PipelinedProducer(
+            String topic, int partition, long seed, Pace pace, PartitionLedger ledger, FailedCalls failedCalls) {
         this.pace = pace;
         this.topic = topic;
         this.partition = partition;

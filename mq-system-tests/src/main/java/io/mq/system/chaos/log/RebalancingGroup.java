@@ -1,9 +1,5 @@
 package io.mq.system.chaos.log;
 
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.GroupLedger;
-import io.mq.system.chaos.workload.Workload;
-
 import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
@@ -11,6 +7,9 @@ import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.RebalanceListener;
 import io.mq.client.TopicPartition;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.GroupLedger;
+import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;
@@ -56,8 +55,8 @@ final class RebalancingGroup implements Closeable {
     /** Starts the client. The servers must keep their addresses across restarts. */
     static RebalancingGroup start(
             List<String> addresses, Login login, GroupLedger ledger, Findings findings, Random random) {
-        RebalancingGroup group =
-                new RebalancingGroup(login.applyTo(MqClient.forAddresses(addresses)).build(), ledger, findings);
+        RebalancingGroup group = new RebalancingGroup(
+                login.applyTo(MqClient.forAddresses(addresses)).build(), ledger, findings);
         group.run(() -> group.visit(Long.MAX_VALUE));
         for (int i = 0; i < VISITORS; i++) {
             group.run(() -> {

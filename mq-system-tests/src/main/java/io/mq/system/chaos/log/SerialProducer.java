@@ -1,14 +1,13 @@
 package io.mq.system.chaos.log;
 
+import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailedCalls;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.TestMessage;
-
-import io.mq.proto.PublishRequest;
-import io.mq.proto.PublishResponse;
 
 /**
  * Publishes one message at a time to its own partition, and retries if the outcome is unknown. Its messages must be

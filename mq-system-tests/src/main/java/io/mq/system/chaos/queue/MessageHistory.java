@@ -125,7 +125,8 @@ final class MessageHistory {
     }
 
     boolean lacksDeadLetter() {
-        return deadLetters.isEmpty() && deliveries.stream().anyMatch(each -> each.hasEnded() && each.action != Action.ACK);
+        return deadLetters.isEmpty()
+                && deliveries.stream().anyMatch(each -> each.hasEnded() && each.action != Action.ACK);
     }
 
     boolean isWronglyDead() {

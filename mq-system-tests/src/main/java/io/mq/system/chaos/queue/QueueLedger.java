@@ -1,15 +1,14 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.QueueReport;
-import io.mq.system.chaos.workload.TestMessage;
-
 import com.google.protobuf.ByteString;
 import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement.Action;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.QueueReport;
 import io.mq.system.chaos.workload.QueueReport.Count;
+import io.mq.system.chaos.workload.TestMessage;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,7 +82,8 @@ final class QueueLedger {
      * @param askedAt the time before the start of the call that delivered the message
      */
     synchronized MessageHistory.Delivery delivered(Message message, long askedAt) {
-        MessageHistory.Delivery delivery = new MessageHistory.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
+        MessageHistory.Delivery delivery =
+                new MessageHistory.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
         see(Place.of(message), message).add(delivery);
         count(Count.DELIVERED);
         return delivery;

@@ -1,5 +1,7 @@
 package io.mq.system.chaos.queue;
 
+import com.google.protobuf.ByteString;
+import io.mq.proto.PublishRequest;
 import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailedCalls;
@@ -8,9 +10,6 @@ import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.TestMessage;
 import io.mq.system.chaos.workload.Workload;
-
-import com.google.protobuf.ByteString;
-import io.mq.proto.PublishRequest;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 

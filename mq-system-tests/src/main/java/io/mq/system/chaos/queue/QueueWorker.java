@@ -1,16 +1,15 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.FailedCalls;
-import io.mq.system.chaos.workload.GapClock;
-import io.mq.system.chaos.workload.Probe;
-
 import com.google.protobuf.ByteString;
 import io.mq.proto.DeliveryState;
 import io.mq.proto.Message;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.FailedCalls;
+import io.mq.system.chaos.workload.GapClock;
+import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.QueueReport.Count;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package io.mq.system.chaos.queue;
 
+import io.mq.proto.AckMode;
+import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeConsumerGroupRequest;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.QueueFigures;
 import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
@@ -9,15 +15,8 @@ import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.QueueReport;
-import io.mq.system.chaos.workload.Workload;
-
-import io.mq.proto.AckMode;
-import io.mq.proto.AlterConsumerGroupRequest;
-import io.mq.proto.CreateTopicRequest;
-import io.mq.proto.DescribeConsumerGroupRequest;
-import io.mq.proto.GroupSettings;
-import io.mq.proto.QueueFigures;
 import io.mq.system.chaos.workload.QueueReport.Count;
+import io.mq.system.chaos.workload.Workload;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +122,8 @@ public final class QueueWorkload implements Workload {
         while (acks.moves() < before + ACKS_BEFORE_A_KILL) {
             if (System.nanoTime() > end) {
                 findings.lost(
-                        1, "too few acks were confirmed within %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                        1,
+                        "too few acks were confirmed within %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
@@ -158,9 +158,11 @@ public final class QueueWorkload implements Workload {
                     "there are %d messages and %d dead letters, but the group reports: %s"
                             .formatted(topic.messages(), deadLetters.messages(), statistics));
         }
-        long scheduled = TopicReader.describe(connection, QueueLoadProducer.LATER).getScheduled();
-        long least =
-                producers.stream().mapToLong(QueueLoadProducer::laterAcknowledged).sum();
+        long scheduled =
+                TopicReader.describe(connection, QueueLoadProducer.LATER).getScheduled();
+        long least = producers.stream()
+                .mapToLong(QueueLoadProducer::laterAcknowledged)
+                .sum();
         long most = producers.stream().mapToLong(QueueLoadProducer::laterSent).sum();
         String what = "%d messages are not due yet; %d were sent and %d acknowledged".formatted(scheduled, most, least);
         findings.lost(least - scheduled, what);

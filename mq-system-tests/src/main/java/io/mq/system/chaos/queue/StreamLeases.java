@@ -1,8 +1,5 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.Workload;
-
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -14,6 +11,8 @@ import io.mq.proto.Message;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlements;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,5 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.Workload;
-
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.proto.DescribeTopicRequest;
@@ -12,6 +8,9 @@ import io.mq.proto.PartitionDescription;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.TopicDescription;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Findings;
+import io.mq.system.chaos.workload.Workload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,8 @@ final class TopicReader {
             read(connection, log, from, findings);
         }
         before.forEach((partition, end) -> findings.lost(
-                end - ends.getOrDefault(partition, 0L), "%s/%d now ends before offset %d".formatted(topic, partition, end)));
+                end - ends.getOrDefault(partition, 0L),
+                "%s/%d now ends before offset %d".formatted(topic, partition, end)));
     }
 
     private void read(Connection connection, PartitionDescription log, long from, Findings findings) {

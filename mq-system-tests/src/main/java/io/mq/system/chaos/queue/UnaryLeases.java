@@ -1,13 +1,12 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Calls;
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.Workload;
-
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.SettleRequest;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
+import io.mq.system.chaos.workload.Calls;
+import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.Workload;
 import java.util.List;
 
 /** Leases and settles messages with {@code Receive} and {@code Settle}. */

@@ -57,8 +57,8 @@ public final class GroupLedger {
         BitSet finished = partitions.get(partition).finished;
         int again = finished.nextSetBit(Math.toIntExact(from));
         if (again >= 0 && again < to) {
-            findings.reordered(
-                    "partition %d: %s received offset %d again after it was committed".formatted(partition, group, again));
+            findings.reordered("partition %d: %s received offset %d again after it was committed"
+                    .formatted(partition, group, again));
         }
         finished.set(Math.toIntExact(from), Math.toIntExact(to));
     }

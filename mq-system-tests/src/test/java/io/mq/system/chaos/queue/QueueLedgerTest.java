@@ -1,8 +1,5 @@
 package io.mq.system.chaos.queue;
 
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.TestMessage;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,7 +8,9 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement.Action;
+import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.QueueReport.Count;
+import io.mq.system.chaos.workload.TestMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

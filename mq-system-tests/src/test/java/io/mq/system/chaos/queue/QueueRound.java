@@ -1,13 +1,12 @@
 package io.mq.system.chaos.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
 import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.Workload;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mq.system.chaos.workload.QueueReport.Count;
+import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.process.Login;
 import java.time.Duration;
 import java.util.List;
