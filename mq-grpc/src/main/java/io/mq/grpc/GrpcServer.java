@@ -140,10 +140,10 @@ public final class GrpcServer implements Closeable {
         LongLivedCalls longLived = new LongLivedCalls(loops, calls);
         MemoryBudget memory = broker.memory();
         OpenCalls open = new OpenCalls(memory.account(Share.CONNECTIONS));
-        InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops);
         LargeSendBudget sendBudget = new LargeSendBudget(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
         OutboundFlowInterceptor outboundFlows =
                 new OutboundFlowInterceptor(sendBudget, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
+        InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops, outboundFlows);
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(calls, responses)

@@ -18,7 +18,6 @@ import io.mq.proto.PublishResponse;
 import io.mq.proto.SettleRequest;
 import io.mq.proto.Settlement;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,15 +47,8 @@ class MemoryBudgetTest {
     }
 
     private static void call(RawHttp2 client, int number, String method, Message request) throws IOException {
-        byte[] bytes = request.toByteArray();
         client.beginCall(2 * number + 1, "mq.MessageQueueService/" + method);
-        client.data(
-                2 * number + 1,
-                ByteBuffer.allocate(5 + bytes.length)
-                        .put((byte) 0)
-                        .putInt(bytes.length)
-                        .put(bytes)
-                        .array());
+        client.request(2 * number + 1, request);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import com.google.protobuf.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A client that sends raw HTTP/2 frames, so that tests can simulate misbehaving clients. Source: RFC 9113. */
@@ -26,11 +28,13 @@ final class RawHttp2 implements Closeable {
     static final int CANCEL = 0x8;
     static final int ENHANCE_YOUR_CALM = 0xb;
 
+    static final int DATA = 0x0;
     static final int HEADERS = 0x1;
 
-    private static final int DATA = 0x0;
     private static final int FRAME_BYTES_MAX = 16 << 10;
     private static final int SETTINGS = 0x4;
+    private static final short INITIAL_WINDOW_SIZE = 0x4;
+    private static final int WINDOW_UPDATE = 0x8;
     private static final int END_HEADERS = 0x4;
     private static final int END_STREAM = 0x1;
     private static final int ACK = 0x1;
@@ -71,9 +75,27 @@ final class RawHttp2 implements Closeable {
         return this;
     }
 
+    /** Grants flow control windows that exceed the TCP buffers, so that the server can fill the socket. */
+    RawHttp2 withLargeWindows() throws IOException {
+        int bytes = 1 << 30;
+        send(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).putInt(bytes).array());
+        send(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(bytes).array());
+        return this;
+    }
+
     /** Starts a call by sending only its headers. */
     void beginCall(int stream, String method) throws IOException {
-        send(HEADERS, END_HEADERS, stream, headers(method));
+        beginCall(stream, method, Map.of());
+    }
+
+    void beginCall(int stream, String method, Map<String, String> metadata) throws IOException {
+        send(HEADERS, END_HEADERS, stream, headers(method, metadata));
+    }
+
+    /** Sends a complete request without ending the stream. */
+    void request(int stream, Message request) throws IOException {
+        byte[] bytes = request.toByteArray();
+        data(stream, ByteBuffer.allocate(5 + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array());
     }
 
     /** Sends request bytes without ending the stream. */
@@ -142,7 +164,7 @@ final class RawHttp2 implements Closeable {
     }
 
     /** Encodes the request headers with HPACK (RFC 7541), using only literals and the static table. */
-    private static byte[] headers(String method) {
+    private static byte[] headers(String method, Map<String, String> metadata) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.write(0x83); // :method POST
         block.write(0x86); // :scheme http
@@ -150,6 +172,7 @@ final class RawHttp2 implements Closeable {
         literal(block, ":authority", "localhost");
         literal(block, "content-type", "application/grpc");
         literal(block, "te", "trailers");
+        metadata.forEach((name, value) -> literal(block, name, value));
         return block.toByteArray();
     }
 

@@ -8,7 +8,9 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.function.Function;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Provides two HTTP/2 features of a client connection that gRPC does not expose: detecting that the client has read
@@ -21,7 +23,10 @@ final class ClientStreams {
     private final Channel connection;
     private final LargeSendBudget.Connection budget;
 
-    /** Null until the connection's first call that may send large messages. */
+    /** This field and the following ones are null until the connection's first call. */
+    private ChannelHandlerContext context;
+
+    private Http2ConnectionHandler http2;
     private Http2Connection.PropertyKey outboundKey;
 
     ClientStreams(Channel connection, LargeSendBudget.Connection budget) {
@@ -29,29 +34,80 @@ final class ClientStreams {
         this.connection = connection;
     }
 
-    /**
-     * Creates the outbound flow control for a call that is starting.
-     *
-     * @param opener receives an action that resets the call's stream. Closing the call with a status would not free
-     *     memory, because the status is queued behind the message that the client is not reading.
-     */
-    OutboundFlow open(Function<Runnable, OutboundFlow> opener) {
-        ChannelHandlerContext context = connection.pipeline().context(Http2ConnectionHandler.class);
-        Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
-        if (outboundKey == null) {
+    /** Returns the stream of the call that is starting. */
+    CallStream starting() {
+        if (http2 == null) {
+            context = connection.pipeline().context(Http2ConnectionHandler.class);
+            http2 = (Http2ConnectionHandler) context.handler();
             outboundKey = http2.connection().newKey();
             http2.decoder().frameListener(new WindowUpdateListener(http2));
         }
         // gRPC starts a call while it reads the call's headers, so the newest stream belongs to this call.
-        int stream = http2.connection().remote().lastStreamCreated();
-        OutboundFlow outbound = opener.apply(() -> connection.eventLoop().execute(() -> reset(context, http2, stream)));
-        http2.connection().stream(stream).setProperty(outboundKey, outbound);
-        return outbound;
+        return new CallStream(http2.connection().remote().lastStreamCreated());
     }
 
-    private static void reset(ChannelHandlerContext context, Http2ConnectionHandler http2, int stream) {
-        var unused = http2.resetStream(context, stream, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
-        context.flush();
+    /** The HTTP/2 stream of one call. */
+    final class CallStream {
+
+        private final int id;
+
+        private CallStream(int id) {
+            this.id = id;
+        }
+
+        void reportReadsTo(OutboundFlow outbound) {
+            http2.connection().stream(id).setProperty(outboundKey, outbound);
+        }
+
+        /**
+         * Cancels the call and discards its buffered data. Closing the call with a status would not free memory, because
+         * the status is queued behind the data that the client is not reading. Any thread may call this method.
+         */
+        void reset() {
+            later(this::resetNow);
+        }
+
+        /** Resets the stream after the delay, unless its call has ended by then. */
+        void resetAfter(Duration delay, BooleanSupplier hasEnded) {
+            Runnable check = () -> {
+                if (!hasEnded.getAsBoolean()) {
+                    resetNow();
+                }
+            };
+            var unused = connection.eventLoop().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        /** Discards the unsent data of a call that gRPC has cancelled, for example at its deadline. */
+        void cancelled() {
+            // gRPC may queue its reset after it reports the cancellation. The inner task runs after that reset.
+            later(() -> later(this::closeIfReset));
+        }
+
+        private void resetNow() {
+            if (http2.connection().stream(id) == null) {
+                return;
+            }
+            var unused = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+            // gRPC learns of the reset only through an error. This one flushes, but sends no second RST_STREAM. gRPC
+            // would count any other error code against the client's limit on resets.
+            http2.onError(context, true, Http2Exception.streamError(id, Http2Error.CANCEL, "the client is not reading"));
+            closeIfReset();
+        }
+
+        /** Netty would keep the stream and its data until RST_STREAM is written, which a full socket prevents. */
+        private void closeIfReset() {
+            Http2Stream stream = http2.connection().stream(id);
+            if (stream != null && stream.isResetSent()) {
+                stream.close();
+            }
+        }
+
+        private void later(Runnable task) {
+            // A closed connection has no streams, and its event loop may have stopped.
+            if (connection.isOpen()) {
+                connection.eventLoop().execute(task);
+            }
+        }
     }
 
     /** Listens for HTTP/2 window updates, which show that the client has read data from a stream. */

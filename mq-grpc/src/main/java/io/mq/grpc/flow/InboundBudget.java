@@ -10,9 +10,11 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.grpc.flow.ClientStreams.CallStream;
 import io.mq.grpc.transport.EndableCall;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.StatusMapping;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -34,15 +36,23 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     /** A call with at most this many buffered bytes is never ended to free memory. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    /**
+     * How long an ended call's status may wait for the client before the call is reset. gRPC keeps the partial request
+     * until the status is written. An immediate reset would hide the reason from a client that is only busy.
+     */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+
     private final MemoryAccount memory;
     private final EventLoops loops;
+    private final OutboundFlowInterceptor outboundFlows;
 
     /** The calls that have more than {@link #SMALL_BYTES} buffered. */
     private final Set<Tracer> large = ConcurrentHashMap.newKeySet();
 
-    public InboundBudget(MemoryAccount memory, EventLoops loops) {
+    public InboundBudget(MemoryAccount memory, EventLoops loops, OutboundFlowInterceptor outboundFlows) {
         this.memory = memory;
         this.loops = loops;
+        this.outboundFlows = outboundFlows;
     }
 
     @Override
@@ -101,6 +111,10 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
 
         private EndableCall<?, ?> call;
         private Executor loop;
+        private Optional<CallStream> stream = Optional.empty();
+
+        /** Whether gRPC has freed the call's buffers. Confined to the event loop. */
+        private boolean isClosed;
 
         @Override
         public Context filterContext(Context context) {
@@ -111,6 +125,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
             isSingleRequest = endable.getMethodDescriptor().getType().clientSendsOneMessage();
             call = endable;
             loop = itsLoop;
+            stream = outboundFlows.streamOf(endable);
         }
 
         @Override
@@ -150,7 +165,10 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
                 settle();
             }
             // Close the call in a separate task, because gRPC may be in the middle of reading a request.
-            loop.execute(() -> call.end(StatusMapping.toException(memory.refusal())));
+            loop.execute(() -> {
+                call.end(StatusMapping.toException(memory.refusal()));
+                stream.ifPresent(open -> open.resetAfter(STATUS_TIMEOUT, () -> isClosed));
+            });
         }
 
         @Override
@@ -162,6 +180,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
 
         @Override
         public void streamClosed(Status status) {
+            isClosed = true;
             settle();
         }
 

@@ -3,12 +3,14 @@ package io.mq.grpc.flow;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.mq.grpc.flow.ClientStreams.CallStream;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -79,7 +81,25 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
         if (SMALL_ANSWERS.contains(call.getMethodDescriptor().getFullMethodName())) {
             return next.startCall(call, headers);
         }
-        OutboundFlow outbound = outboundFlow(call);
+        ClientStreams streams = streams(call.getAttributes());
+        if (streams == null) {
+            // The connection is already closed, so gRPC ends the call and there is no stream to reset.
+            return start(call, headers, next, new OutboundFlow(budget.connection(), buffers, call, () -> {}));
+        }
+        CallStream stream = streams.starting();
+        OutboundFlow outbound = new OutboundFlow(streams.budget(), buffers, call, stream::reset);
+        stream.reportReadsTo(outbound);
+        return new SimpleForwardingServerCallListener<>(start(call, headers, next, outbound)) {
+            @Override
+            public void onCancel() {
+                stream.cancelled();
+                super.onCancel();
+            }
+        };
+    }
+
+    private <Q, A> Listener<Q> start(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, OutboundFlow outbound) {
         SendBuffers.Call<Q, A> charged = buffers.charge(call, outbound, OpenCalls.sentBytesOfCurrentCall());
         return charged.listenedToBy(
                 Contexts.interceptCall(Context.current().withValue(OUTBOUND_FLOW, outbound), charged, headers, next));
@@ -95,11 +115,8 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
                 transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     }
 
-    private OutboundFlow outboundFlow(ServerCall<?, ?> call) {
-        ClientStreams streams = streams(call.getAttributes());
-        // If the connection is already closed, gRPC ends the call and there is no stream to reset.
-        return streams == null
-                ? new OutboundFlow(budget.connection(), buffers, call, () -> {})
-                : streams.open(reset -> new OutboundFlow(streams.budget(), buffers, call, reset));
+    /** Returns the stream of a call that is starting, or empty if its connection is closed. */
+    Optional<CallStream> streamOf(ServerCall<?, ?> call) {
+        return Optional.ofNullable(streams(call.getAttributes())).map(ClientStreams::starting);
     }
 }
