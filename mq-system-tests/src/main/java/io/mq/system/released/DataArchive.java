@@ -13,7 +13,7 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /** Packs and unpacks a data directory as a zip file. */
-final class DataArchive {
+public final class DataArchive {
 
     /** This directory is not archived, because each server version unpacks its own runtime there. */
     private static final String UNPACKED_SERVER = "runtime";
@@ -43,7 +43,7 @@ final class DataArchive {
         }
     }
 
-    static void unpack(Path archive, Path directory) throws IOException {
+    public static void unpack(Path archive, Path directory) throws IOException {
         try (InputStream file = Files.newInputStream(archive);
                 ZipInputStream zip = new ZipInputStream(file)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

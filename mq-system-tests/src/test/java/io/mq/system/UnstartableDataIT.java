@@ -1,0 +1,83 @@
+package io.mq.system;
+
+import static io.mq.system.ClusterServers.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.mq.proto.QueueFigures;
+import io.mq.proto.Settlement.Action;
+import io.mq.system.released.DataArchive;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens data directories that version 0.3.0 wrote with its default settings, and then could not open itself. */
+class UnstartableDataIT {
+
+    private static final int HEAP_TOO_SMALL = 9;
+
+    @TempDir
+    private Path work;
+
+    private ServerOptions unpack(String archive) throws IOException {
+        ServerOptions options = ServerOptions.in(work);
+        DataArchive.unpack(KeptPromises.recordOf("0.3.0").resolve(archive), options.dataDirectory());
+        return options;
+    }
+
+    /** The journal has a user whose 900 roles did not fit in a Derby column. */
+    @Test
+    void userWithManyRolesIsKept() throws Exception {
+        try (ServerProcess server = ServerProcess.start(unpack("many-roles.zip"));
+                RestClient rest = new RestClient(server.httpUrl());
+                TestClient client = new TestClient(server.grpcAddress())) {
+            String users = rest.get("/api/v1/access/users").body();
+            assertThat(JsonParser.parseString(users).getAsJsonObject().getAsJsonArray("users"))
+                    .extracting(user -> user.getAsJsonObject().getAsJsonArray("roles").size())
+                    .containsExactly(900);
+            assertThat(new TestQueue(() -> client, "t", "w").receive(1))
+                    .extracting(message -> message.getPayload().toStringUtf8())
+                    .containsExactly("precious");
+        }
+    }
+
+    /** A queue group reads four partitions, each with one 8 MiB batch of 4-byte messages. */
+    @Test
+    void batchesOfTinyRecordsAreDelivered() throws Exception {
+        try (ServerProcess server = ServerProcess.start(unpack("tiny-records.zip"));
+                TestClient client = new TestClient(server.grpcAddress())) {
+            assertIsCompleteAndDelivers(new TestQueue(() -> client, "t", "w"), 4 << 20, 0);
+        }
+    }
+
+    /** Ten groups each acked one of 64,000 messages, and nacked most others with a reason of 200 characters. */
+    @Test
+    void oversizedQueueStateOpensWithTheHeapThatTheErrorNames() throws Exception {
+        ServerOptions options = unpack("many-nacks.zip");
+        Matcher heap;
+        try (ServerProcess refused = ServerProcess.launch(options)) {
+            assertThat(refused.awaitExit(SOON)).contains(HEAP_TOO_SMALL);
+            heap = Pattern.compile("-Xmx\\d+m").matcher(refused.errors());
+            assertThat(heap.find()).as(refused.errors()).isTrue();
+        }
+
+        try (ServerProcess server = ServerProcess.start(options.withJvm(heap.group()));
+                TestClient client = new TestClient(server.grpcAddress())) {
+            for (int group = 0; group < 10; group++) {
+                assertIsCompleteAndDelivers(new TestQueue(() -> client, "t", "g" + group), 63_999, 1);
+            }
+        }
+    }
+
+    private static void assertIsCompleteAndDelivers(TestQueue queue, long unsettled, long acknowledged) {
+        assertThat(queue.statistics())
+                .returns(unsettled, counts -> counts.getReady() + counts.getDelayed() + counts.getLeased())
+                .returns(acknowledged, QueueFigures::getAcknowledged);
+        queue.settle(RecordingCall.soon().until(queue::receive, messages -> !messages.isEmpty()), Action.ACK);
+    }
+}
