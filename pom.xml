@@ -304,12 +304,12 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <!-- Error Prone runs in Maven's JVM, which .mvn/jvm.config opens javac's packages in. -->
+            <!-- Error Prone runs in Maven's JVM, which .mvn/jvm.config opens javac's packages in. Its InvalidBlockTag rejects Javadoc's @hidden. -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -550,6 +550,16 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- Each JDK adds new warnings, which must not stop a user's build. -->
+    <profile>
+      <id>no-warnings</id>
+      <activation>
+        <jdk>17</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
     </profile>
   </profiles>
 </project>

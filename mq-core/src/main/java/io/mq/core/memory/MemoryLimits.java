@@ -84,7 +84,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         Optional<String> warning = Optional.empty();
         if (needed > heapBytes) {
             warning = Optional.of(
-                    ("mq.limits.message-bytes-max (%d MiB), mq.queues.state-bytes-max (%d MiB) and mq.delivery.tail-bytes-max (%d MiB) may exhaust the heap of %d MiB and crash this node: lower them, or start Java with -Xmx%dm")
+                    "mq.limits.message-bytes-max (%d MiB), mq.queues.state-bytes-max (%d MiB) and mq.delivery.tail-bytes-max (%d MiB) may exhaust the heap of %d MiB and crash this node: lower them, or start Java with -Xmx%dm"
                             .formatted(
                                     messageBytes / MIB,
                                     queueState / MIB,
