@@ -58,7 +58,7 @@ class MetricsPageTest {
             assertThat(MetricsPage.read(url, Login.NONE)).isEqualTo(page);
             assertThatIOException()
                     .isThrownBy(() -> MetricsPage.read(url + "/elsewhere", Login.NONE))
-                    .withMessageContaining("answers 404");
+                    .withMessageContaining("returned status 404");
         } finally {
             server.stop(0);
         }

@@ -102,7 +102,7 @@ class LeaderCoordinatorTest {
     @Test
     void goneLeaderIsReplacedByTheOneWithMostOfTheLog() {
         coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n3")), led("n2.1", 1));
-        assertThat(asked).containsExactly("n3 Stand[shard=0, formerLeader=n2.1]");
+        assertThat(asked).containsExactly("n3 StartElection[shard=0, formerLeader=n2.1]");
     }
 
     @Test

@@ -174,7 +174,7 @@ final class ReplicaFaultSchedule {
                 SendFailures.failNext(one, other);
             }
             case RESTORE_LINKS, MEND_AGAIN -> {
-                note("mend all links");
+                note("repair all links");
                 group.restoreLinks();
             }
             case HANG -> hang(one);

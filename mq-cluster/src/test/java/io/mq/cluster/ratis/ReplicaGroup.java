@@ -149,7 +149,7 @@ final class ReplicaGroup implements Closeable {
 
         @Override
         public void groupCommitSynced(int more, int moreBytes, long placedBytes, long forceNanos) {
-            throw new AssertionError("the engine forces what it writes");
+            throw new AssertionError("Ratis fsyncs what it writes");
         }
 
         @Override

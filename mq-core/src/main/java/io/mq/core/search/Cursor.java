@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record Cursor(int topicId, Direction direction, List<Range> ranges) {
 
-    /** @throws BrokerException if the text is not a valid cursor for this topic and direction */
+    /** @throws io.mq.core.error.BrokerException if the text is not a valid cursor for this topic and direction */
     static Cursor parse(String text, Topic topic, Direction direction) {
         return decode(text)
                 .filter(cursor -> cursor.topicId == topic.id()

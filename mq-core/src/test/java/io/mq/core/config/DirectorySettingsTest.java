@@ -95,6 +95,6 @@ class DirectorySettingsTest {
     void pathThatNamesNothingIsRefusedWithItsFile() throws IOException {
         write("mq.cluster.stack=${NONE}/stack.xml");
 
-        assertThat(refusal()).contains(folder + "/mq.properties: mq.cluster.stack=${NONE}/stack.xml names ${NONE}");
+        assertThat(refusal()).contains(folder + "/mq.properties: mq.cluster.stack=${NONE}/stack.xml refers to ${NONE}");
     }
 }

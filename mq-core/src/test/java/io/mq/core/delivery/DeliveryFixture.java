@@ -95,7 +95,7 @@ final class DeliveryFixture {
                 },
                 readFailures::add,
                 new SliceDecryptor(id -> {
-                    throw new AssertionError("nothing is sealed");
+                    throw new AssertionError("nothing is encrypted");
                 }),
                 new MemoryAccount(Share.BATCH_CACHE, 9 << 20));
         subscriptions = new Subscriptions(

@@ -30,7 +30,7 @@ class GroupHandoverTest {
         private final ManualExecutor executor = new ManualExecutor();
         private final DeliveryFixture fixture = new DeliveryFixture(executor);
         private final List<Member> members = new ArrayList<>();
-        private final Map<Integer, Tenure> ownerships = new HashMap<>();
+        private final Map<Integer, Ownership> ownerships = new HashMap<>();
         private final Map<Integer, Long> committed = new HashMap<>();
         private final Map<String, Integer> deliveries = new HashMap<>();
         private Topic topic;
@@ -41,7 +41,7 @@ class GroupHandoverTest {
         }
 
         /** A partition's owner, its last delivered offset, and the committed offset at the time of that delivery. */
-        private record Tenure(Member owner, long lastOffset, long committedAtLast) {}
+        private record Ownership(Member owner, long lastOffset, long committedAtLast) {}
 
         private final class Member implements MessageSubscriber {
 
@@ -61,7 +61,7 @@ class GroupHandoverTest {
                 int partition = delivery.partition();
                 long offset = delivery.offset();
                 long committedNow = committed.getOrDefault(partition, 0L);
-                Tenure assignment = ownerships.get(partition);
+                Ownership assignment = ownerships.get(partition);
                 if (assignment != null && assignment.owner == this && offset == assignment.lastOffset + 1) {
                     assertThat(offset).isGreaterThan(assignment.lastOffset);
                 } else {
@@ -70,7 +70,7 @@ class GroupHandoverTest {
                             .as("first offset of a new owner of partition %d", partition)
                             .isBetween(earliest, committedNow);
                 }
-                ownerships.put(partition, new Tenure(this, offset, committedNow));
+                ownerships.put(partition, new Ownership(this, offset, committedNow));
                 assertThat(delivery.attempt())
                         .as("attempt")
                         .isEqualTo(deliveries.merge(partition + ":" + offset, 1, Integer::sum));
@@ -130,7 +130,7 @@ class GroupHandoverTest {
 
         private void commit() {
             int partition = random.nextInt(topic.partitions());
-            Tenure assignment = ownerships.get(partition);
+            Ownership assignment = ownerships.get(partition);
             if (assignment == null) {
                 return;
             }

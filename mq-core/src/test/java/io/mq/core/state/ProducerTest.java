@@ -102,7 +102,7 @@ class ProducerTest {
     @Test
     void gapIsRefusedWithWhatComesNext() {
         open(ID);
-        assertRefused(batch(partition, 1, 1, 1), Reason.SEQUENCE_GAP, "found 1", "from 0");
+        assertRefused(batch(partition, 1, 1, 1), Reason.SEQUENCE_GAP, "found 1", "starting at 0");
         append(0, 3);
         assertRefused(batch(partition, 1, 4, 1), Reason.SEQUENCE_GAP, "found 4", "from 3");
         assertRefused(batch(partition, 1, 2, 2), Reason.SEQUENCE_GAP, "found 2", "from 3");

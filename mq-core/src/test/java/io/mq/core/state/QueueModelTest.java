@@ -176,7 +176,7 @@ class QueueModelTest {
             } else if (dice < 83) {
                 now += random.nextInt(300);
             } else if (dice < 89) {
-                bury();
+                deadLetter();
             } else if (dice < 91) {
                 redrive();
             } else if (dice < 95) {
@@ -258,7 +258,7 @@ class QueueModelTest {
                     .isEqualTo(applies ? Optional.of(model.state(number)) : Optional.empty());
         }
 
-        private void bury() {
+        private void deadLetter() {
             List<Source> dead = backlog().list(Status.DEAD_LETTER_PENDING, 0, 3).stream()
                     .map(item -> new Source(item.offset(), item.content(), 10))
                     .toList();

@@ -24,7 +24,7 @@ public final class LargeMessageTracker {
     private static final String ADVICE =
             "usually because the message exceeds the client's receive limit, which is 4 MiB by default; set"
                     + " grpc.max_receive_message_length (Python, C++, Node), maxInboundMessageSize (Java),"
-                    + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or skip the message with Seek";
+                    + " MaxCallRecvMsgSize (Go) or -max-msg-sz (grpcurl), or seek the group past the message";
 
     /** The large message that the client may have rejected, or null if there is none. */
     private Sent suspect;

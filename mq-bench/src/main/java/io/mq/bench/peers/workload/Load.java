@@ -13,7 +13,7 @@ interface Load {
 
     Measure measure();
 
-    /** Returns whether this load requires a {@link QueueClient}. */
+    /** Returns whether this load requires a queue client. */
     default boolean isOfQueue() {
         return false;
     }

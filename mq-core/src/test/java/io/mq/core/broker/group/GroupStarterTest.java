@@ -61,7 +61,7 @@ class GroupStarterTest {
                     BrokerListener.NONE,
                     unread -> {},
                     new SliceDecryptor(id -> {
-                        throw new AssertionError("nothing is sealed");
+                        throw new AssertionError("nothing is encrypted");
                     }),
                     new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),
             new GroupSequencer());
