@@ -1,5 +1,6 @@
 package io.mq.grpc.flow;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -7,18 +8,32 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Provides two HTTP/2 features of a client connection that gRPC does not expose: detecting that the client has read
- * part of a message, and resetting a stream to discard its unsent data.
+ * Provides the HTTP/2 features of a client connection that gRPC does not expose: observing how much the client has sent
+ * and read, sizing the receive window of one stream, and resetting a stream to discard its unsent data.
  *
  * <p>Confined to the connection's event loop.
  */
 final class ClientStreams {
+
+    /** HTTP/2's default window. gRPC starts with 1 MiB. */
+    private static final int SMALL_WINDOW_BYTES = 64 << 10;
+
+    /** Accounts for the request data of one call. */
+    interface Receiver {
+
+        /** Called before gRPC buffers the bytes. */
+        void received(int bytes);
+
+        /** Returns whether the client should be allowed to send only a little ahead of what the call has read. */
+        boolean wantsSmallWindow();
+    }
 
     private final Channel connection;
     private final LargeSendBudget.Connection budget;
@@ -28,6 +43,7 @@ final class ClientStreams {
 
     private Http2ConnectionHandler http2;
     private Http2Connection.PropertyKey outboundKey;
+    private Http2Connection.PropertyKey receiverKey;
 
     ClientStreams(Channel connection, LargeSendBudget.Connection budget) {
         this.budget = budget;
@@ -40,7 +56,8 @@ final class ClientStreams {
             context = connection.pipeline().context(Http2ConnectionHandler.class);
             http2 = (Http2ConnectionHandler) context.handler();
             outboundKey = http2.connection().newKey();
-            http2.decoder().frameListener(new WindowUpdateListener(http2));
+            receiverKey = http2.connection().newKey();
+            http2.decoder().frameListener(new FrameObserver(http2));
         }
         // gRPC starts a call while it reads the call's headers, so the newest stream belongs to this call.
         return new CallStream(http2.connection().remote().lastStreamCreated());
@@ -53,6 +70,10 @@ final class ClientStreams {
 
         private CallStream(int id) {
             this.id = id;
+        }
+
+        void reportDataTo(Receiver receiver) {
+            http2.connection().stream(id).setProperty(receiverKey, receiver);
         }
 
         void reportReadsTo(OutboundFlow outbound) {
@@ -110,14 +131,37 @@ final class ClientStreams {
         }
     }
 
-    /** Listens for HTTP/2 window updates, which show that the client has read data from a stream. */
-    private final class WindowUpdateListener extends Http2FrameListenerDecorator {
+    /** Observes request data, and the window updates that show that the client has read data from a stream. */
+    private final class FrameObserver extends Http2FrameListenerDecorator {
 
         private final Http2Connection streams;
 
-        WindowUpdateListener(Http2ConnectionHandler http2) {
+        FrameObserver(Http2ConnectionHandler http2) {
             super(http2.decoder().frameListener());
             this.streams = http2.connection();
+        }
+
+        @Override
+        public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
+                throws Http2Exception {
+            Http2Stream stream = streams.stream(id);
+            Receiver receiver = stream == null ? null : stream.getProperty(receiverKey);
+            if (receiver != null) {
+                receiver.received(data.readableBytes());
+                if (!isLast) {
+                    resizeWindow(stream, receiver.wantsSmallWindow());
+                }
+            }
+            return super.onDataRead(context, id, data, padding, isLast);
+        }
+
+        /** Changes how far later window updates refill the window. Credit that the client already has stays valid. */
+        private void resizeWindow(Http2Stream stream, boolean isSmall) throws Http2Exception {
+            Http2LocalFlowController flow = streams.local().flowController();
+            int change = (isSmall ? SMALL_WINDOW_BYTES : flow.initialWindowSize()) - flow.initialWindowSize(stream);
+            if (change != 0) {
+                flow.incrementWindowSize(stream, change);
+            }
         }
 
         @Override

@@ -22,16 +22,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Bounds the memory of partially received requests. gRPC buffers each request until it is complete, so many clients
- * that slowly send large requests could exhaust memory. When the budget is exceeded, the call with the most buffered
- * bytes fails with RESOURCE_EXHAUSTED. Complete requests are charged to other budgets.
+ * Bounds the memory of request data that no handler has read yet. gRPC buffers each request until it is complete, and up
+ * to one HTTP/2 window of further requests while a stream is paused. When half of the budget is in use, the windows
+ * shrink. When the budget is exceeded, the call with the most buffered bytes fails with RESOURCE_EXHAUSTED.
  *
- * <p>This class is both a tracer factory, to count the bytes, and an interceptor, to get access to the call.
+ * <p>This class is both a tracer factory, to learn when a request has been read, and an interceptor, to get access to the call.
  * Thread-safe.
  */
 public final class InboundBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
 
     private static final Context.Key<Tracer> TRACER = Context.key("inbound-bytes");
+
+    /** gRPC precedes each message with a compression flag and a length. */
+    private static final int MESSAGE_PREFIX_BYTES = 5;
+
+    /** The size up to which gRPC grows the HTTP/2 window of a stream. */
+    private static final int WINDOW_BYTES_MAX = 8 << 20;
 
     /** A call with at most this many buffered bytes is never ended to free memory. */
     private static final int SMALL_BYTES = 16 << 10;
@@ -68,16 +74,22 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         }
         EndableCall<Q, A> endable = new EndableCall<>(call);
         tracer.watch(endable, loops.current());
-        Listener<Q> listener = next.startCall(endable, headers);
-        if (!tracer.isSingleRequest) {
-            return listener;
-        }
-        return new SimpleForwardingServerCallListener<>(listener) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
             @Override
             public void onHalfClose() {
                 // A rejected request must not take effect, because the client will retry it.
-                if (tracer.tryComplete()) {
+                if (!tracer.isSingleRequest || tracer.tryComplete()) {
                     super.onHalfClose();
+                }
+            }
+
+            @Override
+            public void onComplete() {
+                // A handler that has not closed its call releases its resources only on a cancellation.
+                if (tracer.isEnding) {
+                    super.onCancel();
+                } else {
+                    super.onComplete();
                 }
             }
         };
@@ -94,14 +106,14 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         }
     }
 
-    /** Counts the bytes of one call's partially received request. */
-    private final class Tracer extends ServerStreamTracer {
+    /** Counts the unread request bytes of one call. */
+    private final class Tracer extends ServerStreamTracer implements ClientStreams.Receiver {
 
         /** The buffered bytes. Written only while holding the lock of {@code this}. */
         private volatile long pending;
 
-        /** Guarded by {@code this}. */
-        private boolean isEnding;
+        /** Written only while holding the lock of {@code this}. */
+        private volatile boolean isEnding;
 
         /** Whether the call's only request has been passed to the handler. Guarded by {@code this}. */
         private boolean isComplete;
@@ -126,10 +138,17 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
             call = endable;
             loop = itsLoop;
             stream = outboundFlows.streamOf(endable);
+            stream.ifPresent(open -> open.reportDataTo(this));
         }
 
         @Override
-        public void inboundWireSize(long bytes) {
+        public boolean wantsSmallWindow() {
+            // A smaller window would only make a single request hold its memory for longer.
+            return !isSingleRequest && (memory.isHalfFull() || memory.used() + WINDOW_BYTES_MAX > memory.limit());
+        }
+
+        @Override
+        public void received(int bytes) {
             add(bytes);
             if (memory.used() > memory.limit()) {
                 makeRoom();
@@ -137,10 +156,10 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         }
 
         private synchronized void add(long bytes) {
-            if (isEnding) {
+            if (isEnding || isClosed) {
                 return;
             }
-            if (pending <= SMALL_BYTES && pending + bytes > SMALL_BYTES && call != null) {
+            if (pending <= SMALL_BYTES && pending + bytes > SMALL_BYTES) {
                 large.add(this);
             }
             pending += bytes;
@@ -148,7 +167,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         }
 
         synchronized boolean tryComplete() {
-            settle();
+            release(Long.MAX_VALUE);
             isComplete = !isEnding;
             return isComplete;
         }
@@ -162,7 +181,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
                     return;
                 }
                 isEnding = true;
-                settle();
+                release(Long.MAX_VALUE);
             }
             // Close the call in a separate task, because gRPC may be in the middle of reading a request.
             loop.execute(() -> {
@@ -174,22 +193,23 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         @Override
         public void inboundMessageRead(int number, long wireSize, long size) {
             if (!isSingleRequest) {
-                settle();
+                release(MESSAGE_PREFIX_BYTES + wireSize);
             }
         }
 
         @Override
         public void streamClosed(Status status) {
             isClosed = true;
-            settle();
+            release(Long.MAX_VALUE);
         }
 
-        private synchronized void settle() {
-            if (pending > SMALL_BYTES) {
+        private synchronized void release(long bytesMax) {
+            long bytes = Math.min(pending, bytesMax);
+            if (pending > SMALL_BYTES && pending - bytes <= SMALL_BYTES) {
                 large.remove(this);
             }
-            memory.release(pending);
-            pending = 0;
+            pending -= bytes;
+            memory.release(bytes);
         }
     }
 }

@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Sharable
 public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter implements ServerInterceptor {
 
-    private static final Context.Key<OutboundFlow> OUTBOUND_FLOW = Context.key("outlet");
+    private static final Context.Key<OutboundFlow> OUTBOUND_FLOW = Context.key("outbound-flow");
 
     /** Frequent calls with small responses. A publish stream bounds its own results by pausing its reads. */
     private static final Set<String> SMALL_ANSWERS = Set.of(
