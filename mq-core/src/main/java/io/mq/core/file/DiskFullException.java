@@ -1,7 +1,10 @@
 package io.mq.core.file;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
  * Thrown when a write fails because the disk is full. Unlike other I/O errors, this one is transient: the same write
@@ -11,5 +14,24 @@ public final class DiskFullException extends IOException {
 
     public DiskFullException(Path file, IOException cause) {
         super("No space left on the device that holds " + file, cause);
+    }
+
+    /**
+     * Returns whether a full disk explains a failure to write a file. The JDK has no exception type for ENOSPC or
+     * EDQUOT, so this method matches the error message. The message depends on the locale, so the method also checks
+     * the free space.
+     */
+    public static boolean explains(Throwable failure, Path file) {
+        String text = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        return text.contains("no space left") || text.contains("quota exceeded") || hasNoRoom(file);
+    }
+
+    private static boolean hasNoRoom(Path file) {
+        try {
+            FileStore store = Files.getFileStore(file.toAbsolutePath().getParent());
+            return store.getUsableSpace() < store.getBlockSize();
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
     }
 }

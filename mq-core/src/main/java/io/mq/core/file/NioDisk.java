@@ -4,13 +4,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -133,24 +131,8 @@ public final class NioDisk implements Disk {
         return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
-    /**
-     * Returns a {@link DiskFullException} if the error was caused by a full disk, and otherwise the original error. The
-     * JDK has no exception type for ENOSPC or EDQUOT, so this method matches the error message. The message depends on
-     * the locale, so the method also checks the free space.
-     */
     private static IOException translated(Path file, IOException e) {
-        String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        boolean full = text.contains("no space left") || text.contains("quota exceeded") || hasNoRoom(file);
-        return full ? new DiskFullException(file, e) : e;
-    }
-
-    private static boolean hasNoRoom(Path file) {
-        try {
-            FileStore store = Files.getFileStore(file.toAbsolutePath().getParent());
-            return store.getUsableSpace() < store.getBlockSize();
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
+        return DiskFullException.explains(e, file) ? new DiskFullException(file, e) : e;
     }
 
     private record NioFile(Path path, FileChannel channel) implements DiskFile {

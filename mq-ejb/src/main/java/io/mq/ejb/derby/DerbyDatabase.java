@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.file.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -32,28 +33,29 @@ final class DerbyDatabase implements Closeable {
     /** The SQL states with which Derby reports that a database has been shut down or was never started. */
     private static final Set<String> DATABASE_IS_DOWN = Set.of("08006", "XJ004");
 
+    private final Path directory;
     private final EmbeddedDataSource source;
 
-    private DerbyDatabase(EmbeddedDataSource source) {
-        this.source = source;
+    private DerbyDatabase(Path directory) {
+        this.directory = directory;
+        this.source = sourceOf(directory);
     }
 
-    /** Opens the database in {@code directory}, creating it if necessary. */
+    /** Opens the database in {@code directory} and checks it for damage, or creates it if it is missing. */
     static DerbyDatabase open(Path directory) throws IOException, SQLException {
-        Files.createDirectories(directory.getParent());
         DerbySystem.configure(directory.getParent());
-        if (!Files.isDirectory(directory)) {
-            create(directory);
-        }
-        DerbyDatabase database = new DerbyDatabase(sourceOf(directory));
-        try {
+        DerbyDatabase database = new DerbyDatabase(directory);
+        if (Files.isDirectory(directory)) {
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
-            return database;
-        } catch (SQLException | IOException | RuntimeException e) {
-            // Otherwise Derby would keep the database open and locked until the JVM exits.
-            database.close();
-            throw e;
+            DerbyIntegrity.checkPages(database, directory);
+        } else {
+            try {
+                create(directory);
+            } catch (IOException e) {
+                throw DiskFullException.explains(e, directory) ? new DiskFullException(directory, e) : e;
+            }
         }
+        return database;
     }
 
     /**
@@ -62,10 +64,10 @@ final class DerbyDatabase implements Closeable {
      */
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);
+        Files.createDirectories(directory.getParent());
         deleteTree(unfinished);
-        EmbeddedDataSource source = sourceOf(unfinished);
-        source.setCreateDatabase("create");
-        try (DerbyDatabase database = new DerbyDatabase(source)) {
+        try (DerbyDatabase database = new DerbyDatabase(unfinished)) {
+            database.source.setCreateDatabase("create");
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
         }
         forceTree(unfinished);
@@ -114,9 +116,17 @@ final class DerbyDatabase implements Closeable {
 
     /**
      * Runs the work in one transaction. The changes are durable if this method returns, and rolled back if it throws.
+     * A failure shuts the database down, so that the next transaction boots it again. Otherwise Derby would stay
+     * read-only after the cause is gone.
      */
     <T> T transact(Transaction<T> work) throws SQLException, IOException {
         try (Connection connection = source.getConnection()) {
+            if (connection.isReadOnly()) {
+                // Derby silently boots read-only if it cannot write its lock file or its log.
+                throw new SQLException(
+                        "Derby cannot write its files; check the free space and the permissions",
+                        DerbyFailures.READ_ONLY);
+            }
             connection.setAutoCommit(false);
             try {
                 T result = work.run(connection);
@@ -126,6 +136,10 @@ final class DerbyDatabase implements Closeable {
                 rollBack(connection, e);
                 throw e;
             }
+        } catch (SQLException | IOException | RuntimeException e) {
+            close();
+            DerbyFailures.throwIfDiskFull(directory, e);
+            throw e;
         }
     }
 
@@ -141,11 +155,12 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
+    /** Shuts the database down. A later transaction boots it again. */
     @Override
     public void close() {
-        source.setCreateDatabase(null);
-        source.setShutdownDatabase("shutdown");
-        try (Connection unexpected = source.getConnection()) {
+        EmbeddedDataSource shutdown = sourceOf(directory);
+        shutdown.setShutdownDatabase("shutdown");
+        try (Connection unexpected = shutdown.getConnection()) {
             LOG.log(Level.WARNING, "Derby did not shut down: {0}", unexpected);
         } catch (SQLException e) {
             if (!DATABASE_IS_DOWN.contains(e.getSQLState())) {

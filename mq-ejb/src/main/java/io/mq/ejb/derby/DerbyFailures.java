@@ -1,6 +1,7 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.DiskFullException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -18,15 +19,28 @@ final class DerbyFailures {
     /** The prefix of the SQL states from Derby's storage layer: pages, containers, indexes and the transaction log. */
     private static final String STORAGE_STATES = "XS";
 
+    static final String READ_ONLY = "25502";
+
     private static final String BOOTED_ELSEWHERE = "XSDB6";
 
-    private static final List<String> SYSTEM_ERRORS = List.of(
-            "No space left", "quota exceeded", "Permission denied", "Read-only file system", "Too many open files");
+    private static final List<String> SYSTEM_ERRORS =
+            List.of("Permission denied", "Read-only file system", "Too many open files");
 
     /** Limits the quoted error message. Derby may append a page dump, which can contain password hashes. */
     private static final int MESSAGE_CHARS_MAX = 300;
 
     private DerbyFailures() {}
+
+    /**
+     * Attributes any failure of Derby on a full disk to the disk. Derby may swallow ENOSPC and fail later with an error
+     * that looks like damage. Real damage is reported once there is space again.
+     */
+    static void throwIfDiskFull(Path database, Exception failure) throws DiskFullException {
+        if (failure instanceof SQLException
+                && chain(failure).anyMatch(each -> DiskFullException.explains(each, database))) {
+            throw new DiskFullException(database, new IOException(failure));
+        }
+    }
 
     /**
      * Translates a read failure. It counts as corruption unless the environment caused it, for example through missing
@@ -61,6 +75,7 @@ final class DerbyFailures {
         return failure instanceof OutOfMemoryError
                 || failure instanceof AccessDeniedException
                 || stateOf(failure).equals(BOOTED_ELSEWHERE)
+                || stateOf(failure).equals(READ_ONLY)
                 || SYSTEM_ERRORS.stream().anyMatch(String.valueOf(failure.getMessage())::contains);
     }
 

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that startup and {@code mq inspect} report a corrupt or missing database in a real data directory. */
 @Tag("slow")
@@ -60,9 +62,11 @@ class DamagedDataDirectoryTest {
                     .publish(new PublishRequest(
                             TOPIC, OptionalInt.empty(), ShardDataFixture.record("m"), false, Optional.empty()))
                     .join();
-            broker.accessEntries()
-                    .put(new User("indexed", Optional.empty(), Set.of(), "").toEntry(), Expected.NOTHING)
-                    .join();
+            // Derby reads the root page of an index to plan any query, so the index needs more pages than that.
+            for (int i = 0; i < 100; i++) {
+                User user = new User("indexed".repeat(8) + i, Optional.empty(), Set.of(), "");
+                broker.accessEntries().put(user.toEntry(), Expected.NOTHING).join();
+            }
         }
         // The journal no longer holds these commands after another start.
         open(sound).close();
@@ -111,7 +115,7 @@ class DamagedDataDirectoryTest {
 
     private static void flipBit(Path file, String where) throws IOException {
         byte[] content = Files.readAllBytes(file);
-        content[new String(content, StandardCharsets.ISO_8859_1).indexOf(where)] ^= 1;
+        content[new String(content, StandardCharsets.ISO_8859_1).lastIndexOf(where)] ^= 1;
         Files.write(file, content);
     }
 
@@ -155,10 +159,29 @@ class DamagedDataDirectoryTest {
     }
 
     @Test
-    void inspectionFindsAFlippedBitInAnIndex() throws IOException {
+    void flippedBitInAnIndexIsNamed() throws IOException {
         flipBit(filesWith("indexed").get(1), "indexed");
 
-        assertThat(inspect()).isEqualTo(StartupFailure.CORRUPT_DATA.exitStatus());
+        assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "truncated", "zeroed", "first page"})
+    void otherDamageToAnIndexIsNamed(String damage) throws IOException {
+        Path index = filesWith("indexed").get(1);
+        byte[] content = Files.readAllBytes(index);
+        byte[] upToRoot = Arrays.copyOf(content, 2 * 4096);
+        switch (damage) {
+            case "missing" -> Files.delete(index);
+            case "truncated" -> Files.write(index, upToRoot);
+            case "zeroed" -> Files.write(index, Arrays.copyOf(upToRoot, content.length));
+            default -> {
+                content[1000] ^= 1;
+                Files.write(index, content);
+            }
+        }
+
+        assertRefusedAndNamed("the checkpoint database is damaged");
     }
 
     @Test

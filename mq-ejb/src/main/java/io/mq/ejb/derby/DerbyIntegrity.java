@@ -1,0 +1,113 @@
+package io.mq.ejb.derby;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32;
+
+/**
+ * Finds damage in the pages that loading a checkpoint does not read but a later save may need: indexes, system tables
+ * and free pages.
+ *
+ * <p>Derby's own check is too slow for every start and skips free pages, so this class verifies the checksums in the
+ * files. Each table and index is one file of equally sized pages. A page begins with a 4-byte format id, and its
+ * last 8 bytes are the CRC-32 of the bytes before them (see Derby's {@code StoredPage}).
+ */
+final class DerbyIntegrity {
+
+    private static final String FILES =
+            "SELECT tableid, conglomeratename, isindex, conglomeratenumber FROM sys.sysconglomerates";
+
+    /** Opens the file of every table and index, and verifies its first page, which has a different layout. */
+    private static final String SIZES = """
+            SELECT tableid, conglomeratename, isindex, pagesize, numallocatedpages, numfreepages
+            FROM TABLE (SYSCS_DIAG.SPACE_TABLE()) sizes""";
+
+    private static final String BAD_CHECKSUM = "XSDG2";
+
+    /** @param pages the number of used and free pages, without allocation pages and preallocated pages */
+    private record Container(Path file, int pageBytes, long pages) {}
+
+    private DerbyIntegrity() {}
+
+    /** Verifies the checksum of every page. If this method throws, the database has been shut down. */
+    static void checkPages(DerbyDatabase database, Path directory) throws SQLException, IOException {
+        List<Container> containers = database.transact(connection -> containers(connection, directory));
+        try {
+            verify(containers);
+        } catch (SQLException | IOException unconfirmed) {
+            // Derby may not have written the page yet, or be writing it now. The files are final after a checkpoint
+            // and a shutdown. The checkpoint is explicit because it reports a full disk.
+            database.transact(connection -> {
+                try (Statement statement = connection.createStatement()) {
+                    return statement.execute("CALL SYSCS_UTIL.SYSCS_CHECKPOINT_DATABASE()");
+                }
+            });
+            database.close();
+            verify(containers);
+        }
+    }
+
+    private static List<Container> containers(Connection connection, Path directory) throws SQLException {
+        Map<String, Path> files = new HashMap<>();
+        List<Container> containers = new ArrayList<>();
+        try (Statement statement = connection.createStatement()) {
+            try (ResultSet row = statement.executeQuery(FILES)) {
+                while (row.next()) {
+                    files.put(key(row), directory.resolve("seg0/c%x.dat".formatted(row.getLong(4))));
+                }
+            }
+            try (ResultSet row = statement.executeQuery(SIZES)) {
+                while (row.next()) {
+                    containers.add(
+                            new Container(files.get(key(row)), row.getInt(4), row.getLong(5) + row.getLong(6)));
+                }
+            }
+        }
+        return containers;
+    }
+
+    /** Identifies a table or an index. The two queries agree only on the names of indexes. */
+    private static String key(ResultSet row) throws SQLException {
+        return row.getString(1) + (row.getBoolean(3) ? row.getString(2) : "");
+    }
+
+    private static void verify(List<Container> containers) throws SQLException, IOException {
+        for (Container container : containers) {
+            byte[] page = new byte[container.pageBytes];
+            try (InputStream in = Files.newInputStream(container.file)) {
+                in.readNBytes(page, 0, page.length);
+                int allocationFormat = ByteBuffer.wrap(page).getInt();
+                long last = container.pages;
+                for (long number = 1; number <= last; number++) {
+                    if (in.readNBytes(page, 0, page.length) < page.length || !hasValidChecksum(page)) {
+                        throw new SQLException(
+                                "Invalid checksum on page %d of %s".formatted(number, container.file.getFileName()),
+                                BAD_CHECKSUM);
+                    }
+                    if (ByteBuffer.wrap(page).getInt() == allocationFormat) {
+                        // A large file has more allocation pages than the first.
+                        last++;
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean hasValidChecksum(byte[] page) {
+        int end = page.length - Long.BYTES;
+        CRC32 checksum = new CRC32();
+        checksum.update(page, 0, end);
+        return checksum.getValue() == ByteBuffer.wrap(page).getLong(end);
+    }
+}
