@@ -233,7 +233,7 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <inputSpec>${project.basedir}/../mq-web/src/main/resources/io/mq/web/openapi.yaml</inputSpec>
+              <inputSpec>${project.basedir}/../mq-web/target/classes/io/mq/web/openapi.yaml</inputSpec>
               <output>${project.build.directory}/generated-test-sources/openapi</output>
               <addCompileSourceRoot>false</addCompileSourceRoot>
               <addTestCompileSourceRoot>true</addTestCompileSourceRoot>

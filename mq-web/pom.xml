@@ -115,6 +115,27 @@
 
   <build>
     <plugins>
+      <!-- Generates the served document from META-INF/openapi.yaml and the records with @Schema. -->
+      <plugin>
+        <groupId>io.smallrye</groupId>
+        <artifactId>smallrye-open-api-maven-plugin</artifactId>
+        <version>4.1.1</version>
+        <configuration>
+          <skip>${codegen.skip}</skip>
+          <openApiVersion>3.0.3</openApiVersion>
+          <scanPackages>io.mq.web.representation,io.mq.web.problem</scanPackages>
+          <scanDependenciesDisable>true</scanDependenciesDisable>
+          <outputDirectory>${project.build.outputDirectory}/io/mq/web</outputDirectory>
+          <outputFileTypeFilter>YAML</outputFileTypeFilter>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate-schema</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -167,6 +188,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-war-plugin</artifactId>
         <configuration>
+          <packagingExcludes>WEB-INF/classes/META-INF/openapi.yaml</packagingExcludes>
           <webResources>
             <resource>
               <directory>${console.libraries}</directory>

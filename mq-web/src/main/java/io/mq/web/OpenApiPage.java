@@ -18,8 +18,9 @@ import java.util.Set;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Serves the OpenAPI document as YAML, or as JSON on request. Like the gRPC schema, the document is a source file: the
- * one that Payara generates from classes lacks the errors and has only one body type per operation.
+ * Serves the OpenAPI document as YAML, or as JSON on request. The build generates it from the operations in
+ * {@code META-INF/openapi.yaml} and the records. The document that Payara generates from classes lacks the errors and
+ * has only one body type per operation.
  */
 @WebServlet({OpenApiPage.PATH, OpenApiPage.PATH + "/"})
 public class OpenApiPage extends HttpServlet {

@@ -222,6 +222,10 @@ class OpenApiTest {
             assertThat(min == null ? null : min.toString())
                     .as(where + " " + name)
                     .isEqualTo(within == null ? null : Long.toString(within.min()));
+            Object max = at(schema, "properties", name, "maximum");
+            assertThat(max == null ? Long.MAX_VALUE : ((Number) max).longValue())
+                    .as(where + " " + name)
+                    .isEqualTo(within == null ? Long.MAX_VALUE : within.max());
             if (component.getGenericType() instanceof ParameterizedType list
                     && list.getActualTypeArguments()[0] instanceof Class<?> element
                     && element.isRecord()) {

@@ -70,7 +70,7 @@ class TrustedProxyTest {
             RawHttp http = new RawHttp(node.address());
 
             assertThat(location(node, "a")).isEqualTo("https://mq.example/mq/api/v1/topics/a");
-            assertThat(http.send("GET", "/openapi", new byte[0], PREFIX).body()).contains("servers:\n  - url: /mq\n");
+            assertThat(http.send("GET", "/openapi", new byte[0], PREFIX).body()).contains("servers:\n- url: /mq\n");
             assertThat(http.send("GET", "/openapi?format=json", new byte[0], PREFIX)
                             .body())
                     .contains("\"servers\":[{\"url\":\"/mq\"}]");

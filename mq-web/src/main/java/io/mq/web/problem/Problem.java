@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /**
  * The body of an error response. Source: RFC 9457.
@@ -20,12 +21,21 @@ import java.util.Map;
  * @param type the machine-readable kind of problem
  * @param title the same for every problem of this type
  * @param status the HTTP status
- * @param detail what was wrong, what was expected, and what to do next
- * @param reason the last part of the type; equals the reason in gRPC's ErrorInfo
  * @param metadata machine-readable details
  */
+@Schema(requiredProperties = {"type", "title", "status", "detail", "reason", "metadata"})
 public record Problem(
-        String type, String title, int status, String detail, String reason, Map<String, String> metadata) {
+        String type,
+        String title,
+        int status,
+
+        @Schema(description = "What was wrong, what was expected, what to do next")
+        String detail,
+
+        @Schema(description = "A stable name that programs may switch on")
+        String reason,
+
+        Map<String, String> metadata) {
 
     public static final String MEDIA_TYPE = "application/problem+json";
 

@@ -28,18 +28,36 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of users, tokens, rules, quotas and audit events. */
 public final class AccessJson {
 
     private AccessJson() {}
 
+    /** The schema of a list element, which {@link Schema} can refer to only by class. */
+    @Schema(
+            name = "Operation",
+            type = SchemaType.STRING,
+            enumeration = {"publish", "consume", "describe", "create", "alter", "delete", "seek", "administer"})
+    interface OperationName {}
+
     private static List<String> sorted(Collection<String> names) {
         return List.copyOf(new TreeSet<>(names));
     }
 
-    /** @param name absent for an anonymous caller */
-    public record Me(String name, List<String> roles, String signIn, Rights may) {
+    @Schema(requiredProperties = "roles")
+    public record Me(
+            @Schema(description = "Absent for an anonymous caller")
+            String name,
+
+            List<String> roles,
+
+            @Schema(enumeration = {"off", "optional", "required"})
+            String signIn,
+
+            Rights may) {
         public static Me of(Session session, Optional<String> topic, Optional<String> group) {
             Authorizer grant = session.authorizer();
             Caller caller = grant.caller();
@@ -59,10 +77,35 @@ public final class AccessJson {
     }
 
     /** The operations allowed on the requested topic and group, or on at least one if the request names none. */
-    public record Rights(List<String> cluster, List<String> topic, List<String> group) {}
+    @Schema(requiredProperties = {"cluster", "topic", "group"})
+    public record Rights(
+            @Schema(type = SchemaType.ARRAY, implementation = OperationName.class)
+            List<String> cluster,
 
-    /** @param password absent for a user who authenticates only with a certificate or a token */
-    public record CreateUser(@Required String name, String password, List<String> roles) {
+            @Schema(
+                    type = SchemaType.ARRAY,
+                    implementation = OperationName.class,
+                    description = "The operations allowed on the requested topic, or on at least one topic if none was"
+                            + " requested")
+            List<String> topic,
+
+            @Schema(
+                    type = SchemaType.ARRAY,
+                    implementation = OperationName.class,
+                    description = "The operations allowed on the requested group, or on at least one group if none was"
+                            + " requested")
+            List<String> group) {}
+
+    @Schema(requiredProperties = "name", additionalProperties = Schema.False.class)
+    public record CreateUser(
+            @Required String name,
+
+            @Schema(
+                    format = "password",
+                    description = "Omit for a user who authenticates only with a certificate or a token")
+            String password,
+
+            List<String> roles) {
 
         public Set<String> roleSet() {
             return roles == null ? Set.of() : Set.copyOf(roles);
@@ -70,13 +113,15 @@ public final class AccessJson {
     }
 
     /** Omitted members stay unchanged. */
-    public record AlterUser(String password, List<String> roles) {
+    @Schema(additionalProperties = Schema.False.class)
+    public record AlterUser(@Schema(format = "password") String password, List<String> roles) {
 
         public Optional<Set<String>> roleSet() {
             return Optional.ofNullable(roles).map(Set::copyOf);
         }
     }
 
+    @Schema(requiredProperties = {"name", "roles", "hasPassword"})
     public record UserDetails(String name, List<String> roles, boolean hasPassword) {
 
         public static UserDetails of(User user) {
@@ -85,6 +130,7 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = "users")
     public record UserList(List<UserDetails> users) {}
 
     enum Effect {
@@ -106,20 +152,36 @@ public final class AccessJson {
         return user == null ? Subject.role(role) : Subject.user(user);
     }
 
-    /**
-     * The quota of a user or role; see {@link QuotaLimit}. An omitted member means no limit.
-     *
-     * @param role an alternative to {@code user}; the quota applies to each user with this role
-     */
+    @Schema(
+            name = "Quota",
+            description = "A user's own quota applies, otherwise the most generous quota of their roles. An omitted"
+                    + " member means no limit",
+            additionalProperties = Schema.False.class)
     public record QuotaJson(
+            @Schema(description = "The user; specify either user or role")
             String user,
+
+            @Schema(description = "The role whose quota applies to each of its users")
             String role,
-            @Within(min = 1024) Long publishBytes,
-            @Within(min = 1024) Long consumeBytes,
-            @Within(min = 1) Long publishMessages,
-            @Within(min = 1) Long consumeMessages,
-            @Within(min = 1) Long connections,
-            @Within(min = 0) Long topics) {
+
+            @Schema(minimum = "1024", description = "Per second and node") @Within(min = 1024)
+            Long publishBytes,
+
+            @Schema(minimum = "1024", description = "Per second and node") @Within(min = 1024)
+            Long consumeBytes,
+
+            @Schema(minimum = "1", description = "Per second and node") @Within(min = 1)
+            Long publishMessages,
+
+            @Schema(minimum = "1", description = "Per second and node") @Within(min = 1)
+            Long consumeMessages,
+
+            @Schema(minimum = "1", description = "Open gRPC connections to each node") @Within(min = 1)
+            Long connections,
+
+            @Schema(minimum = "0", description = "Topics that the user has created and that still exist")
+            @Within(min = 0)
+            Long topics) {
 
         public Quota read() {
             Map<QuotaLimit, Long> bounds = new EnumMap<>(QuotaLimit.class);
@@ -148,20 +210,38 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = "quotas")
     public record QuotaList(List<QuotaJson> quotas) {}
 
     /**
      * Allows or denies operations to a user or a role.
      *
      * @param effect defaults to allow
-     * @param resource such as {@code topic:orders.*}, {@code group:%u-*} or {@code cluster}
      */
+    @Schema(
+            requiredProperties = {"operations", "resource"},
+            additionalProperties = Schema.False.class)
     public record AddRule(
+            @Schema(
+                    implementation = String.class,
+                    enumeration = {"allow", "deny"},
+                    defaultValue = "allow")
             Effect effect,
+
+            @Schema(description = "The user; specify either user or role")
             String user,
+
             String role,
-            @Required List<String> operations,
-            @Required String resource) {
+
+            @Schema(description = "all, or a list of operations that apply to the resource") @Required
+            List<String> operations,
+
+            @Schema(
+                    description =
+                            "topic:NAME, group:NAME or cluster; NAME may end with an asterisk, and %u stands for the"
+                                    + " user's name")
+            @Required
+            String resource) {
 
         public boolean allows() {
             return effect != Effect.DENY;
@@ -176,9 +256,20 @@ public final class AccessJson {
         }
     }
 
-    /** @param rule the rule in human-readable form */
+    @Schema(requiredProperties = {"id", "effect", "operations", "resource", "rule"})
     public record RuleDetails(
-            String id, String effect, String user, String role, List<String> operations, String resource, String rule) {
+            String id,
+            @Schema(enumeration = {"allow", "deny"}) String effect,
+            String user,
+            String role,
+
+            @Schema(type = SchemaType.ARRAY, implementation = OperationName.class)
+            List<String> operations,
+
+            String resource,
+
+            @Schema(description = "The rule in human-readable form")
+            String rule) {
 
         public static RuleDetails of(AccessRule rule) {
             Permission permission = rule.permission();
@@ -198,16 +289,22 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = "rules")
     public record RuleList(List<RuleDetails> rules) {}
 
-    /**
-     * Creates a token with all or some of its owner's permissions.
-     *
-     * @param owner defaults to the caller
-     * @param expiresIn such as {@code 90d}; by default the token never expires
-     * @param limits the token's scope, such as {@code publish topic:orders}; defaults to all of the owner's permissions
-     */
-    public record CreateToken(@Required String label, String owner, Duration expiresIn, List<String> limits) {
+    /** Creates a token with all or some of its owner's permissions. */
+    @Schema(requiredProperties = "label", additionalProperties = Schema.False.class)
+    public record CreateToken(
+            @Required String label,
+            @Schema(description = "Defaults to the caller") String owner,
+
+            @Schema(implementation = String.class, example = "90d", description = "By default the token never expires")
+            Duration expiresIn,
+
+            @Schema(
+                    description = "The token's scope, such as publish topic:orders; defaults to all of the owner's"
+                            + " permissions")
+            List<String> limits) {
 
         public List<Permission> permissions() {
             return limits == null
@@ -216,8 +313,14 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = {"id", "owner", "label", "createdAt", "limits"})
     public record TokenDetails(
-            String id, String owner, String label, String createdAt, String expiresAt, List<String> limits) {
+            String id,
+            String owner,
+            String label,
+            @Schema(format = "date-time") String createdAt,
+            @Schema(format = "date-time") String expiresAt,
+            List<String> limits) {
 
         public static TokenDetails of(AccessToken token) {
             return new TokenDetails(
@@ -230,18 +333,27 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = "tokens")
     public record TokenList(List<TokenDetails> tokens) {}
 
-    /** @param secret returned only in this response */
-    public record CreatedToken(String secret, TokenDetails token) {
+    @Schema(requiredProperties = {"secret", "token"})
+    public record CreatedToken(
+            @Schema(description = "Send this as a bearer token; it is returned only once")
+            String secret,
+
+            TokenDetails token) {
 
         public static CreatedToken of(NewToken created) {
             return new CreatedToken(created.secret(), TokenDetails.of(created.token()));
         }
     }
 
-    /** @param rule the deciding rule; absent if no rule applies */
-    public record Explanation(boolean allowed, String rule) {
+    @Schema(requiredProperties = "allowed")
+    public record Explanation(
+            boolean allowed,
+
+            @Schema(description = "The deciding rule; absent if no rule applies")
+            String rule) {
 
         public static Explanation of(Decision decision) {
             return new Explanation(
@@ -251,8 +363,21 @@ public final class AccessJson {
     }
 
     /** One entry of the audit log. Members that do not apply are empty. */
+    @Schema(requiredProperties = {"time", "user", "address", "action", "object", "outcome", "detail"})
     public record AuditEvent(
-            String time, String user, String address, String action, String object, String outcome, String detail) {
+            @Schema(format = "date-time") String time,
+
+            @Schema(description = "Empty for an anonymous caller")
+            String user,
+
+            String address,
+            String action,
+            String object,
+
+            @Schema(enumeration = {"done", "refused", "failed"})
+            String outcome,
+
+            String detail) {
 
         public static AuditEvent of(Audit.Event event) {
             return new AuditEvent(
@@ -266,5 +391,6 @@ public final class AccessJson {
         }
     }
 
+    @Schema(requiredProperties = "events")
     public record AuditEventList(List<AuditEvent> events) {}
 }

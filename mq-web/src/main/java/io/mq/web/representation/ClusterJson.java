@@ -5,6 +5,7 @@ import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.web.request.Required;
 import java.util.List;
 import java.util.OptionalLong;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of the cluster. */
 public final class ClusterJson {
@@ -14,17 +15,23 @@ public final class ClusterJson {
     /**
      * The cluster as the responding node sees it.
      *
-     * @param clusterId absent if the node has not joined a cluster
      * @param coordinator the node that proposes each shard's leader
-     * @param featureLevel the feature level that all nodes use
-     * @param featureLevelKnown the highest level that this node supports; exceeds {@code featureLevel} until an upgrade
-     *     is finished
      */
+    @Schema(requiredProperties = {"featureLevel", "featureLevelKnown", "nodes", "shards"})
     public record Cluster(
+            @Schema(description = "Absent if the node is not part of a cluster")
             String clusterId,
+
             String coordinator,
+
+            @Schema(description = "The feature level that all nodes use")
             int featureLevel,
+
+            @Schema(
+                    description = "The highest level that the responding node supports; exceeds featureLevel until an"
+                            + " upgrade is finished")
             int featureLevelKnown,
+
             List<ClusterNode> nodes,
             List<Shard> shards) {
 
@@ -46,9 +53,8 @@ public final class ClusterJson {
      * @param present whether the responding node can reach the node
      * @param draining whether the node is excluded from leadership
      * @param usableDiskBytes absent if the node did not respond, like the next two members
-     * @param subscriptions the number of consumers that the node serves
-     * @param deliveredPerSecond the recent rate of messages sent to those consumers
      */
+    @Schema(requiredProperties = {"nodeId", "present", "draining", "problems"})
     public record ClusterNode(
             String nodeId,
             String grpcAddress,
@@ -57,8 +63,13 @@ public final class ClusterJson {
             boolean draining,
             String version,
             Long usableDiskBytes,
+
+            @Schema(description = "The number of consumers that the node serves")
             Integer subscriptions,
+
+            @Schema(description = "The recent rate of messages that the node sends to consumers")
             Long deliveredPerSecond,
+
             List<String> problems) {
 
         static ClusterNode of(ClusterDescription.Node node) {
@@ -77,6 +88,7 @@ public final class ClusterJson {
     }
 
     /** @param leader absent if no leader is known */
+    @Schema(requiredProperties = {"name", "term", "replicas"})
     public record Shard(String name, long term, String leader, List<Replica> replicas) {
 
         static Shard of(ClusterDescription.Shard shard) {
@@ -94,13 +106,21 @@ public final class ClusterJson {
      * @param role {@code LEADER}, {@code FOLLOWER}, {@code OBSERVER}, or {@code ABSENT}
      * @param lagEntries the number of entries in the leader's log that the replica has not confirmed; absent if unknown
      */
-    public record Replica(String nodeId, String role, Long lagEntries) {
+    @Schema(requiredProperties = {"nodeId", "role"})
+    public record Replica(
+            String nodeId,
+
+            @Schema(enumeration = {"LEADER", "FOLLOWER", "OBSERVER", "ABSENT"})
+            String role,
+
+            Long lagEntries) {
 
         static Replica of(ClusterDescription.Replica replica) {
             return new Replica(replica.nodeId(), replica.role().name(), orMissing(replica.lagEntries()));
         }
     }
 
+    @Schema(requiredProperties = "nodeId", additionalProperties = Schema.False.class)
     public record NewLeader(@Required String nodeId) {}
 
     private static String orMissing(String text) {

@@ -10,6 +10,7 @@ import io.mq.web.request.Within;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of summaries of dead and parked messages, and of bulk operations on them. */
 public final class DeadLetterJson {
@@ -31,6 +32,7 @@ public final class DeadLetterJson {
                 Optional.ofNullable(reason));
     }
 
+    @Schema(requiredProperties = {"topic", "group", "dead", "parked", "redrive"})
     public record DeadLetterQueue(String topic, String group, long dead, long parked, QueueJson.RedriveJob redrive) {
         public static DeadLetterQueue of(String group, QueueStatistics queue) {
             return new DeadLetterQueue(
@@ -43,9 +45,26 @@ public final class DeadLetterJson {
     }
 
     /** @param nextPageToken absent on the last page */
-    public record DeadLetterQueueList(List<DeadLetterQueue> queues, int total, String nextPageToken) {}
+    @Schema(requiredProperties = {"queues", "total"})
+    public record DeadLetterQueueList(
+            List<DeadLetterQueue> queues,
 
-    public record FailureReason(String cause, String reason, long count, String firstAt, String lastAt) {
+            @Schema(description = "The number of items on all pages")
+            int total,
+
+            String nextPageToken) {}
+
+    @Schema(requiredProperties = {"reason", "count", "firstAt", "lastAt"})
+    public record FailureReason(
+            @Schema(
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    description = "Absent if the consumer parked the messages")
+            String cause,
+
+            String reason,
+            long count,
+            @Schema(format = "date-time") String firstAt,
+            @Schema(format = "date-time") String lastAt) {
         static FailureReason of(FailureTally.Row row) {
             return new FailureReason(
                     row.why().cause().map(EnumNames::of).orElse(null),
@@ -56,8 +75,13 @@ public final class DeadLetterJson {
         }
     }
 
-    /** @param other the number of messages that {@code reasons} does not cover */
-    public record FailureReasonList(List<FailureReason> reasons, long total, long other) {
+    @Schema(requiredProperties = {"reasons", "total", "other"})
+    public record FailureReasonList(
+            List<FailureReason> reasons,
+            long total,
+
+            @Schema(description = "The number of messages that reasons does not cover")
+            long other) {
         public static FailureReasonList of(FailureTally tally) {
             List<FailureReason> rows =
                     tally.rows().stream().map(FailureReason::of).toList();
@@ -69,13 +93,29 @@ public final class DeadLetterJson {
         }
     }
 
-    /** @param expected if set, nothing is discarded unless exactly this many messages match */
+    @Schema(additionalProperties = Schema.False.class)
     public record Discard(
+            @Schema(
+                    enumeration = {"dead", "parked"},
+                    description = "Defaults to dead; a message in another state is never discarded")
             String state,
+
+            @Schema(nullable = true, description = "Restricts the operation to these messages, 1 to 1000")
             List<QueueJson.Place> messages,
+
+            @Schema(
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    description = "Only messages with this failure cause")
             String cause,
+
+            @Schema(description = "Only messages with exactly this reason; empty for those without one")
             String reason,
-            @Within(min = 0) Integer expected,
+
+            @Schema(minimum = "0", description = "If set, nothing is discarded unless exactly this many messages match")
+            @Within(min = 0)
+            Integer expected,
+
+            @Schema(description = "Only count the matching messages")
             Boolean dryRun) {
 
         public DiscardRequest toRequest() {

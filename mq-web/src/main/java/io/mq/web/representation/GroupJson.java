@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of consumer groups. */
 public final class GroupJson {
@@ -41,26 +42,53 @@ public final class GroupJson {
     }
 
     /** @param nextPageToken absent on the last page */
-    public record GroupList(List<String> groups, List<GroupSummary> summaries, int total, String nextPageToken) {
+    @Schema(requiredProperties = "groups")
+    public record GroupList(
+            List<String> groups,
+            String nextPageToken,
+
+            @Schema(description = "In the same order as groups")
+            List<GroupSummary> summaries,
+
+            @Schema(description = "The number of items on all pages")
+            int total) {
         public static GroupList of(Page<GroupSample> page, int total) {
             return new GroupList(
                     page.items().stream().map(GroupSample::name).toList(),
+                    EnumNames.given(page.nextToken()).orElse(null),
                     page.items().stream().map(GroupSummary::of).toList(),
-                    total,
-                    EnumNames.given(page.nextToken()).orElse(null));
+                    total);
         }
     }
 
-    /** @param lagSeconds the age of the oldest message that the group has not committed or settled */
+    @Schema(
+            requiredProperties = {
+                "name",
+                "ackMode",
+                "state",
+                "members",
+                "topics",
+                "lag",
+                "lagSeconds",
+                "trend",
+                "consumedPerSecond",
+                "leased",
+                "delayed",
+                "parked",
+                "dead"
+            })
     public record GroupSummary(
             String name,
-            String ackMode,
-            String state,
+            @Schema(enumeration = {"LOG", "QUEUE"}) String ackMode,
+            @Schema(ref = "GroupState") String state,
             long members,
             List<String> topics,
             long lag,
+
+            @Schema(description = "The age of the oldest message that is not committed or settled")
             double lagSeconds,
-            String trend,
+
+            @Schema(ref = "Trend") String trend,
             double consumedPerSecond,
             long leased,
             long delayed,
@@ -84,8 +112,13 @@ public final class GroupJson {
         }
     }
 
+    @Schema(requiredProperties = {"consumerId", "client", "topic", "joinedAt", "partitions"})
     public record GroupMember(
-            String consumerId, String client, String topic, String joinedAt, List<Integer> partitions) {
+            String consumerId,
+            String client,
+            String topic,
+            @Schema(format = "date-time") String joinedAt,
+            List<Integer> partitions) {
 
         static GroupMember of(MemberDescription member) {
             return new GroupMember(
@@ -100,23 +133,31 @@ public final class GroupJson {
     /**
      * A group's progress in one partition.
      *
-     * @param committedOffset the next offset that the group will read; absent if nothing is committed
      * @param lag the number of retained messages that are not committed
-     * @param consumerId the member that the partition is assigned to
-     * @param position the next offset that will be sent to this member
      */
+    @Schema(requiredProperties = {"topic", "partition", "endOffset", "lag"})
     public record PartitionProgress(
             String topic,
             int partition,
+
+            @Schema(description = "The next offset that the group will read; absent if nothing is committed")
             Long committedOffset,
+
             String metadata,
-            String committedAt,
+            @Schema(format = "date-time") String committedAt,
             long endOffset,
             long lag,
+
+            @Schema(description = "The member that the partition is assigned to")
             String consumerId,
+
+            @Schema(description = "The next offset that this member will be sent")
             Long position,
+
+            @Schema(description = "The age of the oldest message that is not committed or settled")
             Double lagSeconds,
-            String trend) {
+
+            @Schema(ref = "Trend") String trend) {
 
         static PartitionProgress of(GroupPartition partition, Optional<GroupSample.Partition> sampled) {
             return new PartitionProgress(
@@ -145,20 +186,35 @@ public final class GroupJson {
         }
     }
 
-    /** @param problems the conditions that block the group, with their remedies; normally empty */
+    @Schema(requiredProperties = {"group", "members", "partitions", "lag", "problems", "ackMode"})
     public record GroupDetails(
             String group,
             List<GroupMember> members,
             List<PartitionProgress> partitions,
             long lag,
+
+            @Schema(description = "The conditions that block the group, with their remedies")
             List<String> problems,
+
+            @Schema(description = "How the group reads its topics: LOG or QUEUE")
             String ackMode,
+
+            @Schema(
+                    format = "date-time",
+                    description = "When the first member joined; absent if the group has only offsets")
             String createdAt,
+
             GroupConfig settings,
+
+            @Schema(description = "For a queue group, the statistics of each topic")
             List<QueueTopic> topics,
-            String state,
+
+            @Schema(ref = "GroupState") String state,
+
+            @Schema(description = "The age of the oldest message that is not committed or settled")
             Double lagSeconds,
-            String trend,
+
+            @Schema(ref = "Trend") String trend,
             Double consumedPerSecond) {
 
         /** @param sampled empty if the group has just been deleted */
@@ -187,22 +243,53 @@ public final class GroupJson {
     /**
      * A group's settings, or an update in which omitted members stay unchanged. A log group has only {@code ackMode}
      * and {@code filter}.
-     *
-     * @param topics only in an update: topics to add to the group
      */
+    @Schema(additionalProperties = Schema.False.class)
     public record GroupConfig(
+            @Schema(
+                    enumeration = {"LOG", "QUEUE"},
+                    description = "A log group without members can become a queue group; this cannot be undone")
             String ackMode,
+
+            @Schema(description = "A Jakarta Messaging message selector; empty for all messages")
             String filter,
+
+            @Schema(description = "100ms to 12h; initially 30s. This and the following settings apply to queue groups")
             String lease,
 
+            @Schema(
+                    minimum = "1",
+                    maximum = "100000",
+                    description = "The maximum number of unsettled messages per Subscribe call; initially 10")
             @Within(min = 1, max = GroupSettings.PREFETCH_MAX)
             Integer prefetch,
 
-            @Within(min = 1, max = 10_000) Integer maxAttempts,
+            @Schema(minimum = "1", maximum = "10000", description = "Initially 5") @Within(min = 1, max = 10_000)
+            Integer maxAttempts,
+
+            @Schema(
+                    description = "The retry delay after the first nack that specifies none, doubled after each further"
+                            + " nack; initially 1s")
             String backoff,
-            String backoffMax,
+
+            @Schema(description = "Initially 5m") String backoffMax,
+
+            @Schema(enumeration = {"dead_letter", "park_key"})
             String afterLastAttempt,
-            @Within(min = 1, max = 100) Integer brakePercent,
+
+            @Schema(
+                    minimum = "1",
+                    maximum = "100",
+                    description =
+                            "The circuit breaker pauses a partition if more than this percentage of its recent keys"
+                                    + " have failed permanently; initially 80")
+            @Within(min = 1, max = 100)
+            Integer brakePercent,
+
+            @Schema(
+                    nullable = true,
+                    description = "Only in a request: up to 1000 topics that the group reads from now on, beginning at"
+                            + " their oldest messages")
             List<String> topics) {
 
         public static GroupConfig of(GroupSettings settings) {
@@ -252,6 +339,7 @@ public final class GroupJson {
         }
     }
 
+    @Schema(requiredProperties = "partitions")
     public record GroupOffsets(List<PartitionProgress> partitions) {
 
         public static GroupOffsets of(List<GroupPartition> partitions) {
@@ -259,17 +347,18 @@ public final class GroupJson {
         }
     }
 
-    /**
-     * A request to commit an offset.
-     *
-     * @param offset the next offset that the group will read
-     * @param partition defaults to 0
-     * @param metadata a note that is stored and returned with the offset
-     */
+    /** A request to commit an offset. */
+    @Schema(
+            requiredProperties = {"topic", "offset"},
+            additionalProperties = Schema.False.class)
     public record CommitOffset(
             @Required String topic,
-            Integer partition,
-            @Required Long offset,
+            @Schema(description = "Defaults to 0") Integer partition,
+
+            @Schema(description = "The next offset that the group will read") @Required
+            Long offset,
+
+            @Schema(description = "A note that is stored and returned with the offset")
             String metadata) {}
 
     /** The two ends of a partition. */
@@ -284,17 +373,34 @@ public final class GroupJson {
         }
     }
 
-    /**
-     * A seek request. Exactly one of {@code to}, {@code offset} and {@code time} is required.
-     *
-     * @param allTopics an alternative to {@code topic}: seek in all of the group's topics
-     * @param partition defaults to all partitions
-     * @param offset a retained offset, or the end offset
-     * @param time ISO 8601; selects the first message appended at or after this time
-     * @param dryRun report the result without changing anything
-     */
+    @Schema(
+            description = "A seek request; requires topic or allTopics, and exactly one of to, offset and time",
+            additionalProperties = Schema.False.class)
     public record SeekGroup(
-            String topic, Boolean allTopics, Integer partition, LogEnd to, Long offset, Instant time, Boolean dryRun) {
+            String topic,
+
+            @Schema(description = "Defaults to all partitions")
+            Integer partition,
+
+            @Schema(
+                    implementation = String.class,
+                    enumeration = {"earliest", "latest"})
+            LogEnd to,
+
+            @Schema(description = "A retained offset, or the end offset")
+            Long offset,
+
+            @Schema(
+                    implementation = String.class,
+                    format = "date-time",
+                    description = "Seek to the first message appended at or after this time")
+            Instant time,
+
+            @Schema(description = "Report the result without changing anything")
+            Boolean dryRun,
+
+            @Schema(description = "Seek in all of the group's topics instead of one; requires to or time")
+            Boolean allTopics) {
 
         public SeekRequest asRequest(String group) {
             if (topic == null) {
@@ -329,12 +435,19 @@ public final class GroupJson {
         }
     }
 
-    /**
-     * The result of a seek or dry run in one partition.
-     *
-     * @param offsetBefore absent if nothing was committed
-     */
-    public record SoughtPartition(String topic, int partition, Long offsetBefore, long offset, long endOffset) {
+    /** The result of a seek or dry run in one partition. */
+    @Schema(requiredProperties = {"partition", "offset"})
+    public record SoughtPartition(
+            int partition,
+
+            @Schema(description = "Absent if nothing was committed")
+            Long offsetBefore,
+
+            long offset,
+            String topic,
+
+            @Schema(description = "The offset that the next message will get")
+            long endOffset) {
         static SoughtPartition of(TopicDescription topic, Sought sought) {
             long end = topic.partitions().stream()
                     .filter(each -> each.partition() == sought.partition())
@@ -342,10 +455,15 @@ public final class GroupJson {
                     .findAny()
                     .orElse(sought.offset());
             return new SoughtPartition(
-                    topic.topic().name(), sought.partition(), orNull(sought.before()), sought.offset(), end);
+                    sought.partition(),
+                    orNull(sought.before()),
+                    sought.offset(),
+                    topic.topic().name(),
+                    end);
         }
     }
 
+    @Schema(requiredProperties = "partitions")
     public record SoughtGroup(List<SoughtPartition> partitions) {
 
         public static SoughtGroup of(List<TopicSeekResult> topics) {
@@ -355,5 +473,6 @@ public final class GroupJson {
         }
     }
 
+    @Schema(requiredProperties = "committedOffset")
     public record CommittedOffset(long committedOffset) {}
 }

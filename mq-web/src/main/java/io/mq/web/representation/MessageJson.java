@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of published and fetched messages. */
 public final class MessageJson {
@@ -29,24 +30,42 @@ public final class MessageJson {
      * A message to publish.
      *
      * @param encoding applies to key and payload; defaults to base64
-     * @param key messages with equal keys go to the same partition
-     * @param payload defaults to empty if there is a key or a header; otherwise required
-     * @param partition by default chosen by key, or round-robin without a key
      * @param durability the minimum durability that the response must confirm
-     * @param deadLetter publish to the topic's dead-letter topic instead
-     * @param delay the time until the message is appended to the topic; an alternative to {@code deliverAt}
-     * @param ttl how long the message remains deliverable after it is appended
      */
+    @Schema(additionalProperties = Schema.False.class)
     public record PublishMessage(
-            Encoding encoding,
+            @Schema(ref = "Encoding") Encoding encoding,
+
+            @Schema(description = "Messages with equal keys go to the same partition")
             String key,
+
+            @Schema(description = "May be omitted if there is a key or a header")
             String payload,
+
             Map<String, String> headers,
+
+            @Schema(description = "By default chosen by key, or round-robin without a key")
             Integer partition,
-            Durability durability,
+
+            @Schema(ref = "Durability") Durability durability,
+
+            @Schema(description = "Publish to the dead-letter topic instead")
             Boolean deadLetter,
+
+            @Schema(
+                    implementation = String.class,
+                    description = "Append the message to the topic after this duration, up to 366d")
             Duration delay,
+
+            @Schema(
+                    implementation = String.class,
+                    format = "date-time",
+                    description = "An alternative to delay; a time in the past means immediately")
             Instant deliverAt,
+
+            @Schema(
+                    implementation = String.class,
+                    description = "How long the message remains deliverable after it is appended to the topic")
             Duration ttl) {
 
         public PublishRequest toRequest(String topic) {
@@ -104,14 +123,16 @@ public final class MessageJson {
                 due);
     }
 
-    /** @param scheduleId replaces the message id and offset for a scheduled message */
+    @Schema(requiredProperties = {"topic", "partition", "timestamp", "durability"})
     public record Acknowledged(
             String messageId,
             String topic,
             int partition,
             Long offset,
-            String timestamp,
-            String durability,
+            @Schema(format = "date-time") String timestamp,
+            @Schema(ref = "Durability") String durability,
+
+            @Schema(description = "Replaces messageId and offset for a scheduled message")
             String scheduleId) {
 
         public static Acknowledged of(Published published) {
@@ -133,6 +154,7 @@ public final class MessageJson {
      * @param startOffset the oldest retained offset
      * @param endOffset the offset that the next message will get
      */
+    @Schema(requiredProperties = {"topic", "partition", "startOffset", "endOffset", "messages"})
     public record MessageList(
             String topic, int partition, long startOffset, long endOffset, List<FetchedMessage> messages) {
 
@@ -148,8 +170,14 @@ public final class MessageJson {
         }
     }
 
+    @Schema(requiredProperties = {"offset", "messageId", "timestamp", "payload", "headers"})
     public record FetchedMessage(
-            long offset, String messageId, String timestamp, String key, String payload, Map<String, String> headers) {
+            long offset,
+            String messageId,
+            @Schema(format = "date-time") String timestamp,
+            String key,
+            String payload,
+            Map<String, String> headers) {
 
         static FetchedMessage of(Fetched fetched, Fetched.Message message, MessageBody body) {
             Content content = Content.of(message.record(), body);
@@ -164,6 +192,7 @@ public final class MessageJson {
     }
 
     /** The parts of a message that its producer supplied. */
+    @Schema(requiredProperties = {"payload", "headers"})
     public record Content(String key, String payload, Map<String, String> headers) {
 
         static Content of(Record record, MessageBody body) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of the overview and its history. */
 public final class OverviewJson {
@@ -32,15 +33,36 @@ public final class OverviewJson {
         return Math.rint(metric * 100) / 100;
     }
 
+    @Schema(
+            requiredProperties = {
+                "time",
+                "nodeId",
+                "version",
+                "health",
+                "totals",
+                "attention",
+                "attentionTotal",
+                "nodes",
+                "busiestTopics",
+                "slowestGroups"
+            })
     public record Overview(
+            @Schema(format = "date-time", description = "When the statistics were sampled")
             String time,
+
             String nodeId,
             String version,
             OverallHealth health,
             Totals totals,
+
+            @Schema(description = "The 20 most severe problems")
             List<AttentionItem> attention,
+
             int attentionTotal,
+
+            @Schema(description = "Empty without permission to describe the cluster")
             List<NodeSummary> nodes,
+
             List<TopicSummary> busiestTopics,
             List<GroupSummary> slowestGroups,
             History history) {
@@ -102,7 +124,12 @@ public final class OverviewJson {
         }
     }
 
-    public record OverallHealth(String state, String text) {
+    @Schema(requiredProperties = {"state", "text"})
+    public record OverallHealth(
+            @Schema(enumeration = {"ok", "warning", "critical"})
+            String state,
+
+            String text) {
         static OverallHealth of(Attention attention) {
             return new OverallHealth(
                     attention.severity() == Concern.Severity.INFO ? "ok" : EnumNames.of(attention.severity()),
@@ -110,6 +137,22 @@ public final class OverviewJson {
         }
     }
 
+    @Schema(
+            requiredProperties = {
+                "topics",
+                "partitions",
+                "messages",
+                "bytes",
+                "scheduled",
+                "groups",
+                "members",
+                "lag",
+                "delayed",
+                "parked",
+                "dead",
+                "publishedPerSecond",
+                "deliveredPerSecond"
+            })
     public record Totals(
             int topics,
             long partitions,
@@ -150,7 +193,18 @@ public final class OverviewJson {
         }
     }
 
-    public record AttentionItem(String severity, String kind, String text, String node, String topic, String group) {
+    @Schema(requiredProperties = {"severity", "kind", "text"})
+    public record AttentionItem(
+            @Schema(enumeration = {"critical", "warning", "info"})
+            String severity,
+
+            @Schema(enumeration = {"no_leader", "node_silent", "node_problem", "group_problem", "dead_letters", "lag"})
+            String kind,
+
+            String text,
+            String node,
+            String topic,
+            String group) {
         static AttentionItem of(Concern concern) {
             return new AttentionItem(
                     EnumNames.of(concern.severity()),
@@ -162,6 +216,7 @@ public final class OverviewJson {
         }
     }
 
+    @Schema(requiredProperties = {"nodeId", "silent"})
     public record NodeSummary(String nodeId, boolean silent, Long usableDiskBytes) {
         static NodeSummary of(ClusterDescription.Node node) {
             return new NodeSummary(node.nodeId(), node.isSilent(), GroupJson.orNull(node.usableDiskBytes()));
@@ -172,15 +227,18 @@ public final class OverviewJson {
      * Time series as columns of equal length. Topics have the publish and delivery rates; a group has the other
      * metrics.
      */
+    @Schema(requiredProperties = {"since", "stepSeconds", "times"})
     public record History(
+            @Schema(format = "date-time", description = "When the node started")
             String since,
+
             long stepSeconds,
-            List<Long> times,
-            List<Double> publishedPerSecond,
-            List<Double> deliveredPerSecond,
-            List<Double> lag,
-            List<Double> lagSeconds,
-            List<Double> consumedPerSecond) {
+            @Schema(description = "Seconds since 1970") List<Long> times,
+            @Schema(description = "Present for topics") List<Double> publishedPerSecond,
+            @Schema(description = "Present for topics") List<Double> deliveredPerSecond,
+            @Schema(description = "Present for a group") List<Double> lag,
+            @Schema(description = "Present for a group") List<Double> lagSeconds,
+            @Schema(description = "Present for a group") List<Double> consumedPerSecond) {
         public static History of(Timeline.Series series) {
             return new History(
                     series.since().toString(),

@@ -17,14 +17,17 @@ import io.mq.web.request.Within;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations for inspecting and managing a queue group's messages. */
 public final class QueueJson {
 
     private QueueJson() {}
 
-    /** @param partition defaults to 0 */
-    public record Place(Integer partition, @Required Long offset) {
+    @Schema(requiredProperties = "offset", additionalProperties = Schema.False.class)
+    public record Place(
+            @Schema(description = "Defaults to 0") Integer partition,
+            @Required Long offset) {
 
         public static List<MessagePlace> read(List<Place> places) {
             return places.stream()
@@ -33,16 +36,34 @@ public final class QueueJson {
         }
     }
 
+    @Schema(requiredProperties = {"state", "text", "attempts"})
     public record Explained(
-            String state,
+            @Schema(ref = "DeliveryState") String state,
+
+            @Schema(description = "The explanation in human-readable form, with any remedy")
             String text,
+
+            @Schema(description = "The number of failed attempts")
             int attempts,
+
+            @Schema(description = "The worker that holds the lease")
             String consumerId,
+
+            @Schema(format = "date-time", description = "When the lease or delay ends")
             String until,
+
+            @Schema(format = "date-time", description = "When the message was dead-lettered or parked")
             String since,
+
+            @Schema(description = "The offset of the message with the same key that blocks this one")
             Long behindOffset,
+
+            @Schema(description = "Why the message failed permanently, such as rejected")
             String cause,
+
+            @Schema(description = "The reason that the consumer gave")
             String reason,
+
             Place deadLetter) {
 
         public static Explained of(Explanation why) {
@@ -63,11 +84,12 @@ public final class QueueJson {
     }
 
     /** @param original the content as published, if the message was edited */
+    @Schema(requiredProperties = {"partition", "offset", "messageId", "timestamp", "payload", "headers", "explanation"})
     public record QueuedMessage(
             int partition,
             long offset,
             String messageId,
-            String timestamp,
+            @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
             Map<String, String> headers,
@@ -90,8 +112,12 @@ public final class QueueJson {
         }
     }
 
-    /** @param nextPageToken absent on the last page */
-    public record QueuedMessageList(List<QueuedMessage> messages, String nextPageToken) {
+    @Schema(requiredProperties = "messages")
+    public record QueuedMessageList(
+            List<QueuedMessage> messages,
+
+            @Schema(description = "Absent on the last page; an empty page of a search may still have a token")
+            String nextPageToken) {
 
         public static QueuedMessageList of(Listing page, MessageBody body) {
             return new QueuedMessageList(
@@ -102,20 +128,53 @@ public final class QueueJson {
         }
     }
 
+    @Schema(additionalProperties = Schema.False.class)
     public record EditMessage(
-            String payload, Map<String, String> headers, List<String> removeHeaders, Encoding encoding) {}
+            @Schema(description = "Unchanged if omitted") String payload,
 
-    public record Selection(@Required List<Place> messages) {}
+            @Schema(description = "Headers to set; they replace headers with the same names")
+            Map<String, String> headers,
 
-    public record Changed(int changed) {}
+            @Schema(nullable = true, description = "The names of headers to remove; applied before headers are set")
+            List<String> removeHeaders,
 
-    /** @param messages defaults to all dead and parked messages */
+            @Schema(ref = "Encoding") Encoding encoding) {}
+
+    @Schema(requiredProperties = "messages", additionalProperties = Schema.False.class)
+    public record Selection(
+            @Schema(description = "1 to 1000") @Required List<Place> messages) {}
+
+    @Schema(requiredProperties = "changed")
+    public record Changed(
+            @Schema(description = "The number of messages changed; messages in other states are ignored")
+            int changed) {}
+
+    @Schema(additionalProperties = Schema.False.class)
     public record Redrive(
+            @Schema(
+                    enumeration = {"start", "stop", "resume", "cancel", "show"},
+                    description = "Defaults to start")
             String action,
+
+            @Schema(
+                    nullable = true,
+                    description = "For start, 1 to 1000 messages; defaults to all that are currently dead or parked")
             List<Place> messages,
+
+            @Schema(
+                    minimum = "1",
+                    maximum = "100000",
+                    description = "For start, the total rate across all partitions; defaults to 1000")
+            @Within(min = 1, max = 100_000)
+            Integer perSecond,
+
+            @Schema(
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    description = "Only dead messages with this failure cause")
             String cause,
-            String reason,
-            @Within(min = 1, max = 100_000) Integer perSecond) {
+
+            @Schema(description = "Only dead messages with exactly this reason; empty for those without one")
+            String reason) {
 
         public RedriveRequest toRequest() {
             // An empty search result must not turn into a redrive of everything.
@@ -131,7 +190,13 @@ public final class QueueJson {
         }
     }
 
-    public record RedriveJob(String state, long redriven, long remaining) {
+    @Schema(requiredProperties = {"state", "redriven", "remaining"})
+    public record RedriveJob(
+            @Schema(enumeration = {"none", "running", "stopped", "cancelled", "finished"})
+            String state,
+
+            long redriven,
+            long remaining) {
 
         public static RedriveJob of(RedriveProgress progress) {
             return new RedriveJob(EnumNames.of(progress.state()), progress.redriven(), progress.remaining());
@@ -139,20 +204,50 @@ public final class QueueJson {
     }
 
     /** A queue group's statistics for one topic. */
+    @Schema(
+            requiredProperties = {
+                "topic",
+                "ready",
+                "leased",
+                "delayed",
+                "blocked",
+                "parked",
+                "dead",
+                "oldestAge",
+                "acknowledged",
+                "filtered",
+                "expired",
+                "removed",
+                "stateBytes",
+                "redrive"
+            })
     public record QueueTopic(
             String topic,
             long ready,
             long leased,
             long delayed,
+
+            @Schema(description = "Messages that wait for an earlier message with the same key")
             long blocked,
+
             long parked,
             long dead,
+
+            @Schema(description = "The age of the oldest message that is neither done nor dead, such as 1500ms")
             String oldestAge,
+
+            @Schema(description = "Counted since the group was created, like filtered, expired and removed")
             long acknowledged,
+
             long filtered,
             long expired,
+
+            @Schema(description = "Messages that retention deleted before they were delivered")
             long removed,
+
+            @Schema(description = "The heap memory that the queue's state uses on each node")
             long stateBytes,
+
             RedriveJob redrive) {
 
         static QueueTopic of(QueueStatistics metrics) {

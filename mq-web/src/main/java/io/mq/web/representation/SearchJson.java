@@ -4,21 +4,35 @@ import io.mq.core.message.MessageId;
 import io.mq.core.search.Findings;
 import java.util.List;
 import java.util.Map;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of search and tail results. */
 public final class SearchJson {
     private SearchJson() {}
 
-    /** @param payloadBytes the size of the payload before truncation */
+    @Schema(
+            requiredProperties = {
+                "partition",
+                "offset",
+                "messageId",
+                "timestamp",
+                "payload",
+                "headers",
+                "payloadBytes",
+                "truncated"
+            })
     public record FoundMessage(
             int partition,
             long offset,
             String messageId,
-            String timestamp,
+            @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
             Map<String, String> headers,
+
+            @Schema(description = "The size of the payload before truncation")
             int payloadBytes,
+
             boolean truncated) {
         static FoundMessage of(Findings.Hit hit, MessageBody body) {
             MessageJson.Content content = MessageJson.Content.of(hit.record(), body);
@@ -35,12 +49,24 @@ public final class SearchJson {
         }
     }
 
-    /**
-     * @param unsearched present only if a tail stopped before it had found the requested number of recent messages
-     * @param cursor absent at the end of a search
-     */
+    @Schema(requiredProperties = {"messages", "scanned", "remaining"})
     public record FoundMessages(
-            List<FoundMessage> messages, long scanned, long remaining, Long unsearched, String cursor) {
+            List<FoundMessage> messages,
+
+            @Schema(description = "The number of messages that this request scanned")
+            long scanned,
+
+            @Schema(description = "The number of messages left to scan")
+            long remaining,
+
+            @Schema(
+                    description =
+                            "The number of older messages left unscanned if a tail stopped before finding as many as"
+                                    + " last requested; use a search to scan them")
+            Long unsearched,
+
+            @Schema(description = "Absent at the end of a search")
+            String cursor) {
         public static FoundMessages of(Findings findings, MessageBody body) {
             return new FoundMessages(
                     findings.hits().stream()

@@ -3,12 +3,34 @@ package io.mq.web.representation;
 import io.mq.core.broker.topic.Shredded;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** {@link Shredded} as JSON, and as instructions for the operator. */
-public record ShreddedTopic(String topic, String masterKey, List<Shredded.RetiredKey> destroy, boolean complete) {
+@Schema(requiredProperties = {"topic", "masterKey", "destroy", "complete"})
+public record ShreddedTopic(
+        String topic,
+
+        @Schema(description = "The name of the master key that is in use now")
+        String masterKey,
+
+        @Schema(description = "The keys that can decrypt older copies of the topic")
+        List<RetiredKey> destroy,
+
+        @Schema(description = "True if no other topic still needs the keys listed in destroy")
+        boolean complete) {
+
+    @Schema(requiredProperties = {"name", "line"})
+    public record RetiredKey(
+            String name,
+
+            @Schema(description = "The line in the key file, as the responding node read it at startup")
+            int line) {}
 
     public static ShreddedTopic of(Shredded shredded) {
-        return new ShreddedTopic(shredded.topic(), shredded.masterKey(), shredded.destroy(), shredded.isComplete());
+        List<RetiredKey> destroy = shredded.destroy().stream()
+                .map(key -> new RetiredKey(key.name(), key.line()))
+                .toList();
+        return new ShreddedTopic(shredded.topic(), shredded.masterKey(), destroy, shredded.isComplete());
     }
 
     String text() {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of topics. */
 public final class TopicJson {
@@ -25,22 +26,26 @@ public final class TopicJson {
 
     private TopicJson() {}
 
-    /**
-     * A topic's settings. Omitted members default to the broker's configuration.
-     *
-     * @param retention such as {@code 7d}, or {@code forever}
-     * @param retentionBytes per partition; 0 for no limit
-     * @param messageBytesMax the maximum total size of key, payload and headers
-     * @param validateCompressed whether a compressed batch is decompressed and validated before it is stored
-     * @param ttl how long a message remains deliverable, in the format of {@code retention}
-     * @param keepUnsettled whether retention keeps messages that a queue group has not settled
-     */
+    @Schema(
+            description = "A topic's settings; omitted members default to the broker's configuration",
+            additionalProperties = Schema.False.class)
     public record TopicSettings(
+            @Schema(description = "A duration such as 7d, or forever")
             String retention,
-            @Within(min = 0) Long retentionBytes,
-            @Within(min = 1) Integer messageBytesMax,
+
+            @Schema(minimum = "0", description = "Per partition; 0 for no limit") @Within(min = 0)
+            Long retentionBytes,
+
+            @Schema(minimum = "1", description = "The maximum total size of key, payload and headers") @Within(min = 1)
+            Integer messageBytesMax,
+
+            @Schema(description = "Whether a compressed batch is decompressed and validated before it is stored")
             Boolean validateCompressed,
+
+            @Schema(description = "How long a message remains deliverable: a duration, or forever")
             String ttl,
+
+            @Schema(description = "Whether retention keeps messages that a queue group has not settled")
             Boolean keepUnsettled) {
 
         public static TopicConfig read(TopicSettings config) {
@@ -85,16 +90,24 @@ public final class TopicJson {
         }
     }
 
-    /** @param partitions 1 if omitted or 0 */
+    @Schema(requiredProperties = "name", additionalProperties = Schema.False.class)
     public record CreateTopic(
-            @Required String name, @Within(min = 0) Integer partitions, TopicSettings config) {}
+            @Required String name,
+
+            @Schema(minimum = "0", description = "1 if omitted or 0") @Within(min = 0)
+            Integer partitions,
+
+            TopicSettings config) {}
 
     /** Omitted members stay unchanged. A partition count of 0 counts as omitted. */
-    public record AlterTopic(@Within(min = 0) Integer partitions, TopicSettings config) {}
+    @Schema(additionalProperties = Schema.False.class)
+    public record AlterTopic(
+            @Schema(minimum = "0", description = "Unchanged if omitted or 0") @Within(min = 0)
+            Integer partitions,
 
-    /**
-     * @param groups the number of groups that read the topic; {@code lag} and {@code dead} are sums over these groups
-     */
+            TopicSettings config) {}
+
+    @Schema(requiredProperties = {"name", "partitions", "messages", "bytes"})
     public record TopicSummary(
             String name,
             int partitions,
@@ -103,8 +116,14 @@ public final class TopicJson {
             long scheduled,
             double publishedPerSecond,
             double deliveredPerSecond,
+
+            @Schema(description = "The number of groups that read the topic")
             int groups,
+
+            @Schema(description = "The total lag of the topic's groups")
             long lag,
+
+            @Schema(description = "The total number of dead messages in the topic's groups")
             long dead) {
         public static List<TopicSummary> all(List<Gauges.TopicReading> topics, Sample sample) {
             Map<String, Sample.Readers> readers = sample.readersOf(
@@ -132,26 +151,41 @@ public final class TopicJson {
         }
     }
 
-    /** @param nextPageToken absent on the last page */
-    public record TopicList(List<TopicSummary> topics, int total, String nextPageToken) {}
+    @Schema(requiredProperties = "topics")
+    public record TopicList(
+            List<TopicSummary> topics,
 
-    /**
-     * One partition.
-     *
-     * @param startOffset the oldest retained offset
-     * @param endOffset the offset that the next message will get
-     */
-    public record TopicPartition(int partition, long startOffset, long endOffset, long bytes) {}
+            @Schema(description = "The number of items on all pages")
+            int total,
 
+            @Schema(description = "Absent on the last page") String nextPageToken) {}
+
+    /** One partition. */
+    @Schema(requiredProperties = {"partition", "startOffset", "endOffset", "bytes"})
+    public record TopicPartition(
+            int partition,
+
+            @Schema(description = "The oldest retained offset")
+            long startOffset,
+
+            @Schema(description = "The offset that the next message will get")
+            long endOffset,
+
+            long bytes) {}
+
+    @Schema(requiredProperties = {"name", "id", "config", "createdAt", "partitions", "messages", "bytes"})
     public record TopicDetails(
             String name,
             int id,
             TopicSettings config,
-            String createdAt,
+            @Schema(format = "date-time") String createdAt,
             List<TopicPartition> partitions,
             long messages,
             long bytes,
+
+            @Schema(description = "Messages that are not due yet")
             long scheduled,
+
             Double publishedPerSecond,
             Double deliveredPerSecond) {
         public static TopicDetails of(TopicDescription description) {

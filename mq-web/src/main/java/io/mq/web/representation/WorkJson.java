@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON requests and responses of queue workers. */
 public final class WorkJson {
@@ -26,15 +27,31 @@ public final class WorkJson {
 
     private WorkJson() {}
 
-    /** @param waitTime {@code wait} in JSON; Java does not allow that name for a record component */
+    @Schema(additionalProperties = Schema.False.class)
     public record Receive(
-            @Within(min = 1, max = MESSAGES_MAX) Integer max,
-            @JsonbProperty("wait") Duration waitTime,
+            @Schema(minimum = "1", maximum = "1000", description = "Defaults to 1") @Within(min = 1, max = MESSAGES_MAX)
+            Integer max,
+
+            @Schema(
+                    implementation = String.class,
+                    description = "How long to wait for the first message, up to 30s; defaults to 0s")
+            @JsonbProperty("wait")
+            Duration waitTime,
+
+            @Schema(implementation = String.class, description = "100ms to 12h; defaults to the group's setting")
             Duration lease,
-            Encoding encoding,
+
+            @Schema(ref = "Encoding") Encoding encoding,
+
+            @Schema(description = "Identifies the worker in explanations")
             String consumerId) {}
 
-    public record Received(List<ReceivedMessage> messages, String lease) {
+    @Schema(requiredProperties = {"messages", "lease"})
+    public record Received(
+            List<ReceivedMessage> messages,
+
+            @Schema(description = "The duration of the leases")
+            String lease) {
 
         public static Received of(List<LeasedMessage> messages, Duration lease, MessageBody body) {
             return new Received(
@@ -45,13 +62,26 @@ public final class WorkJson {
         }
     }
 
+    @Schema(
+            requiredProperties = {
+                "token",
+                "attempt",
+                "partition",
+                "offset",
+                "messageId",
+                "timestamp",
+                "payload",
+                "headers"
+            })
     public record ReceivedMessage(
+            @Schema(description = "The lease token, which is needed to settle the message")
             String token,
-            int attempt,
+
+            @Schema(description = "1 for the first attempt") int attempt,
             int partition,
             long offset,
             String messageId,
-            String timestamp,
+            @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
             Map<String, String> headers) {
@@ -72,7 +102,9 @@ public final class WorkJson {
         }
     }
 
-    public record Settle(@Required List<WorkResult> results) {
+    @Schema(requiredProperties = "results", additionalProperties = Schema.False.class)
+    public record Settle(
+            @Schema(description = "At most 1000") @Required List<WorkResult> results) {
 
         public List<Settlement> toSettlements() {
             if (results.size() > MESSAGES_MAX) {
@@ -84,8 +116,22 @@ public final class WorkJson {
         }
     }
 
+    @Schema(
+            requiredProperties = {"token", "action"},
+            additionalProperties = Schema.False.class)
     public record WorkResult(
-            @Required String token, @Required String action, Duration delay, String reason) {
+            @Required String token,
+
+            @Schema(enumeration = {"ack", "release", "nack", "reject", "renew", "park"}) @Required
+            String action,
+
+            @Schema(
+                    implementation = String.class,
+                    description = "Overrides the backoff for nack, or the lease duration for renew")
+            Duration delay,
+
+            @Schema(description = "A human-readable reason, truncated to 1000 characters")
+            String reason) {
 
         Settlement toSettlement(String path) {
             if (token.length() > TOKEN_CHARS_MAX) {
@@ -99,6 +145,7 @@ public final class WorkJson {
         }
     }
 
+    @Schema(requiredProperties = "results")
     public record Settled(List<SettleResult> results) {
 
         public static Settled of(List<Settlement> asked, List<Settlement.Result> results) {
@@ -109,7 +156,15 @@ public final class WorkJson {
     }
 
     /** Contains {@code state} if {@code ok} is true, otherwise {@code error}. */
-    public record SettleResult(String token, boolean ok, String state, Problem error) {
+    @Schema(requiredProperties = {"token", "ok"})
+    public record SettleResult(
+            String token,
+
+            @Schema(description = "If true, state is present; otherwise error is present")
+            boolean ok,
+
+            @Schema(ref = "DeliveryState") String state,
+            Problem error) {
 
         static SettleResult of(Settlement asked, Settlement.Result result) {
             return new SettleResult(
