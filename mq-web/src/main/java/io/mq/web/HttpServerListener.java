@@ -1,10 +1,12 @@
 package io.mq.web;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
 import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.HttpMXBean;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
@@ -66,7 +68,7 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
                 (Transport) askListener("getTransport"),
                 broker.memory(),
                 configuration,
-                authenticator::authenticateEarly);
+                authenticator::authenticateEarly, new LeaderWait(broker, Router.LEADER_WAIT)::await);
         probes = new HttpServerProbe[] {
             new MalformedPathProbe(),
             new IgnoredUpgradeProbe(),

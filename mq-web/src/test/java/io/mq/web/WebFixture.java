@@ -21,6 +21,7 @@ import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.HttpForwarderBean;
+import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.SendBufferProbe;
@@ -64,6 +65,7 @@ public final class WebFixture implements AutoCloseable {
 
     private final Broker broker;
     private final ExchangeFilter exchanges;
+    private final LeaderWait leaderWait;
 
     /** Responses that JAX-RS handled outside the HTTP worker threads. */
     private final Set<String> foreignThreads = ConcurrentHashMap.newKeySet();
@@ -151,8 +153,10 @@ public final class WebFixture implements AutoCloseable {
                 .getWebServerConfig()
                 .addProbes(new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe());
         server.start();
+        // The timeout is long, so that a test decides when a wait ends.
+        leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));
         exchanges = ExchangeFilter.putInto(
-                listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly);
+                listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly, leaderWait::await);
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */
@@ -212,6 +216,10 @@ public final class WebFixture implements AutoCloseable {
                 false,
                 Optional.of(new NodeAddresses("n1", "", "127.0.0.1:" + address().getPort())));
         return new WebFixture(directory, leadership);
+    }
+
+    public LeaderWait leaderWait() {
+        return leaderWait;
     }
 
     public Broker broker() {

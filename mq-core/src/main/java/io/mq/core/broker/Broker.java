@@ -68,6 +68,7 @@ public final class Broker implements Closeable {
     private final Leadership leadership;
     private final ClusterOperations cluster;
     private final Optional<NodeMembership> membership;
+    private final Router router;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -110,6 +111,7 @@ public final class Broker implements Closeable {
         this.leadership = leadership;
         this.cluster = cluster;
         this.membership = membership;
+        this.router = new Router(shards, leadership, consumers, membership);
     }
 
     /**
@@ -207,13 +209,8 @@ public final class Broker implements Closeable {
         return shards.all().stream().map(Shard::leadership).toList();
     }
 
-    /**
-     * Returns the leadership of the shard whose leader is the coordinator for the given name.
-     *
-     * @param name the group name, or the topic name for a consumer without a group
-     */
-    public Leadership groupCoordinator(String name) {
-        return shards.coordinatorShard(name).leadership();
+    public Router router() {
+        return router;
     }
 
     /**
@@ -230,24 +227,6 @@ public final class Broker implements Closeable {
      */
     public boolean spreadsReaders() {
         return shards.spreadsReaders();
-    }
-
-    /**
-     * Returns whether this node delivers all partitions to its consumers from its own replicas, and contacts the group
-     * coordinator only for the assignment.
-     */
-    public boolean servesFetchSessions() {
-        return takesMessagesAnywhere() && consumers.servesAllShards();
-    }
-
-    /**
-     * Returns whether this node accepts publishes even when it is not the leader. If false, publishes must go to the
-     * catalog's leader.
-     */
-    public boolean takesMessagesAnywhere() {
-        return shards.count() > 1
-                && membership.filter(NodeMembership::isMember).isPresent()
-                && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }
 
     /**

@@ -69,13 +69,13 @@ public final class GroupCoordinators implements Closeable {
             return new ShardMessageSource(
                     new TopicFetchSessions(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
         }
-        return broker.servesFetchSessions()
+        return broker.router().servesFetchSessions()
                 ? new ProxyMember(this, session, init, client, loops.near())
                 : new CoordinatorMessageSource(session, init.getConsumerGroup(), client);
     }
 
     Leadership of(ConsumeInit init) {
-        return broker.groupCoordinator(RequestAddress.of(init).coordinatorKey());
+        return broker.router().route(RequestAddress.of(init).operation());
     }
 
     void add(CoordinatorLink link) {

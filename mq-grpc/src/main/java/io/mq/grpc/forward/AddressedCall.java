@@ -87,7 +87,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     }
 
     private void startWhereItBelongs(RequestAddress address, InputStream first) {
-        call = forwarding.start(method, caller, headers, address.server(broker), first);
+        call = forwarding.start(method, caller, headers, broker.router().route(address.operation()), first);
         if (isHalfClosed) {
             call.onHalfClose();
         }

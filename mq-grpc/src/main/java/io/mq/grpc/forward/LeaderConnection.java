@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.mq.core.broker.Router;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.BrokerException;
@@ -32,9 +33,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Confined to the client connection's event loop, which also serves the connection to the leader.
  */
 final class LeaderConnection {
-
-    /** How long a call waits for a leader. Longer than a normal election. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** How long in-flight calls may wait for a response after a leader change or the start of a shutdown. */
     private static final Duration ENDING = Duration.ofMillis(300);
@@ -130,7 +128,7 @@ final class LeaderConnection {
         waiting.put(call, System.nanoTime());
         route(call);
         if (!isTimerSet && !waiting.isEmpty()) {
-            setTimer(PATIENCE.toNanos());
+            setTimer(Router.LEADER_WAIT.toNanos());
         }
     }
 
@@ -231,7 +229,7 @@ final class LeaderConnection {
         isTimerSet = false;
         long now = System.nanoTime();
         for (Map.Entry<ForwardedCall, Long> call : List.copyOf(waiting.entrySet())) {
-            long left = call.getValue() + PATIENCE.toNanos() - now;
+            long left = call.getValue() + Router.LEADER_WAIT.toNanos() - now;
             if (left > 0) {
                 setTimer(left);
                 return;
@@ -241,12 +239,12 @@ final class LeaderConnection {
     }
 
     private static StatusRuntimeException whyItWaited(ForwardedCall call) {
-        String why = call.link() == null
-                ? "there is currently no leader: a majority of the nodes is not available, or an election is in progress; retry the call"
-                : "the leader, node '%s' at %s, cannot be reached from this node; retry, or use another node"
-                        .formatted(
-                                call.link().leader().nodeId(),
-                                call.link().leader().grpc());
+        if (call.link() == null) {
+            return StatusMapping.toException(Router.noLeader());
+        }
+        NodeAddresses leader = call.link().leader();
+        String why = "the leader, node '%s' at %s, cannot be reached from this node; retry, or use another node"
+                .formatted(leader.nodeId(), leader.grpc());
         return StatusMapping.toException(BrokerException.notLeading(why));
     }
 

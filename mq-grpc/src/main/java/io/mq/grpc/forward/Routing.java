@@ -4,22 +4,24 @@ import io.grpc.HandlerRegistry;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.mq.core.broker.Broker;
-import io.mq.core.cluster.Leadership;
+import io.mq.core.broker.Router;
+import io.mq.core.cluster.Operation;
 import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Decides at the start of each call whether this node serves or forwards it. On a single node, or on the leader of a
- * cluster's only shard, routing adds no cost after that decision.
+ * Asks the {@link Router} at the start of each call whether this node serves or forwards it. On a single node, or on
+ * the leader of a cluster's only shard, routing adds no cost after that decision.
  */
 public final class Routing extends HandlerRegistry {
 
-    /** The calls that need no group coordinator. A follower serves them itself if it accepts publishes. */
-    private static final Set<String> FOR_ANY_NODE = Set.of(
+    /** The methods that are {@link Operation#MESSAGES}. */
+    private static final Set<String> MESSAGE_METHODS = Set.of(
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
@@ -34,25 +36,23 @@ public final class Routing extends HandlerRegistry {
             MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
-    private final Broker broker;
-    private final Leadership leadership;
+    private final Router router;
     private final ServerServiceDefinition service;
-    private final Map<String, ServerMethodDefinition<?, ?>> here = new HashMap<>();
-    private final Map<String, ServerMethodDefinition<?, ?>> elsewhere = new HashMap<>();
-
-    /** The methods whose calls are routed by their first request. */
-    private final Map<String, ServerMethodDefinition<?, ?>> addressed = new HashMap<>();
+    private final Map<String, Supplier<ServerMethodDefinition<?, ?>>> handlers = new HashMap<>();
 
     public Routing(Broker broker, ServerServiceDefinition service, Forwarding forwarding) {
-        this.broker = broker;
-        this.leadership = broker.leadership();
+        this.router = broker.router();
         this.service = service;
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             String name = method.getMethodDescriptor().getFullMethodName();
-            here.put(name, method);
-            elsewhere.put(name, forwarding.of(method));
+            // With one shard, the catalog's leader coordinates every group, so the first request need not be read.
             if (RequestAddress.isIn(name) && broker.leaderships().size() > 1) {
-                addressed.put(name, forwarding.addressed(method));
+                ServerMethodDefinition<?, ?> addressed = forwarding.addressed(method);
+                handlers.put(name, () -> addressed);
+            } else {
+                Operation operation = MESSAGE_METHODS.contains(name) ? Operation.MESSAGES : Operation.CATALOG;
+                ServerMethodDefinition<?, ?> forwarded = forwarding.of(method);
+                handlers.put(name, () -> router.route(operation).isLeading() ? method : forwarded);
             }
         }
     }
@@ -64,12 +64,7 @@ public final class Routing extends HandlerRegistry {
 
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
-        ServerMethodDefinition<?, ?> byItsRequest = addressed.get(name);
-        if (byItsRequest != null) {
-            return byItsRequest;
-        }
-        boolean isServedHere =
-                leadership.isLeading() || (FOR_ANY_NODE.contains(name) && broker.takesMessagesAnywhere());
-        return isServedHere ? here.get(name) : elsewhere.get(name);
+        Supplier<ServerMethodDefinition<?, ?>> handler = handlers.get(name);
+        return handler == null ? null : handler.get();
     }
 }

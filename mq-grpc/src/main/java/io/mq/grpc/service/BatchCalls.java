@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Operation;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
@@ -162,7 +163,7 @@ public final class BatchCalls {
      * Ends all publish streams if this node can no longer accept publishes, so that clients reconnect to the leader.
      */
     public void endAllUnlessLeading() {
-        if (!broker.leadership().isLeading() && !broker.takesMessagesAnywhere()) {
+        if (!broker.router().route(Operation.MESSAGES).isLeading()) {
             streams.endAll(BrokerException.notLeading("this node is not the leader; retry the call"));
         }
     }

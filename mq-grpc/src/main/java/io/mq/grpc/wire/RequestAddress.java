@@ -2,7 +2,7 @@ package io.mq.grpc.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.mq.core.broker.Broker;
-import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.Operation;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.CommitOffsetRequest;
@@ -101,16 +101,13 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
                 && (!wantsMessages || shard.isPresent() || group.isEmpty() || broker.knowsGroup(group));
     }
 
-    /** Returns the leadership of the shard whose leader serves the call, or {@link Leadership#ALONE} for this node. */
-    public Leadership server(Broker broker) {
+    public Operation operation() {
         if (shard.isPresent()) {
-            List<Leadership> shards = broker.leaderships();
-            int number = shard.getAsInt();
-            return number >= 0 && number < shards.size() ? shards.get(number) : Leadership.ALONE;
+            return new Operation.ShardRead(shard.getAsInt());
         }
-        return wantsMessages && broker.servesFetchSessions() && !broker.isQueueGroup(group)
-                ? Leadership.ALONE
-                : broker.groupCoordinator(coordinatorKey());
+        return wantsMessages
+                ? new Operation.Subscription(group, coordinatorKey())
+                : new Operation.Group(coordinatorKey());
     }
 
     /** Returns whether calls of this method are routed by their first request. */

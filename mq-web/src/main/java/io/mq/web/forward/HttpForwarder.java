@@ -1,5 +1,6 @@
 package io.mq.web.forward;
 
+import io.mq.core.broker.Router;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
@@ -45,7 +46,7 @@ public final class HttpForwarder {
     public static final String FORWARDED_BY = "Mq-Forwarded-By";
 
     /** Limited because each request may hold a body of the maximum message size. */
-    private static final int REQUESTS_MAX = 256;
+    static final int REQUESTS_MAX = 256;
 
     /** Longer than any request waits for a message and then for memory. */
     private static final Duration TIMEOUT = Duration.ofSeconds(50);
@@ -149,9 +150,7 @@ public final class HttpForwarder {
         }
         Optional<NodeAddresses> leader = leadership.otherLeader();
         if (leader.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    BrokerException.notLeading(
-                            "there is no leader at the moment: no majority of the cluster is reachable, or an election is in progress; retry"));
+            return CompletableFuture.failedFuture(Router.noLeader());
         }
         if (!permits.tryAcquire()) {
             return CompletableFuture.failedFuture(BrokerException.of(

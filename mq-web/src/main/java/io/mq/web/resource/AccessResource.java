@@ -43,12 +43,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Manages users, rules, quotas and tokens. Every node serves these requests for the whole cluster. */
-@Path(AccessResource.PATH)
+@Path("access")
 @RequestScoped
 @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
 public class AccessResource {
-
-    public static final String PATH = "access";
 
     @Inject
     private Session session;

@@ -19,12 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Describes and manages nodes and shards. Every node serves these requests for the whole cluster. */
-@Path(ClusterResource.PATH)
+@Path("cluster")
 @RequestScoped
 @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
 public class ClusterResource {
-
-    public static final String PATH = "cluster";
 
     @Inject
     private Session session;

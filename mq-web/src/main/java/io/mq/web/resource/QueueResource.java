@@ -68,8 +68,6 @@ import java.util.stream.Stream;
 @Produces(MediaType.APPLICATION_JSON)
 public class QueueResource {
 
-    public static final String EXPLAIN = "explain";
-
     private static final DeliveryState[] LISTED = {
         DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED, DeliveryState.DEAD
     };
@@ -134,7 +132,7 @@ public class QueueResource {
     }
 
     @GET
-    @Path(EXPLAIN)
+    @Path("explain")
     public CompletionStage<Explained> explain(
             @PathParam("topic") String topic,
             @PathParam("group") String group,

@@ -56,6 +56,14 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
     }
 
+    /** Delays a request before its body is read. */
+    @FunctionalInterface
+    public interface Delay {
+
+        /** The future completes on any thread, within a bounded time, and never fails. */
+        CompletableFuture<Void> await(HttpRequestPacket request);
+    }
+
     private static final String BEARER = "Bearer ";
 
     private static final String UPLOAD = Upload.class.getName();
@@ -71,6 +79,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private final Exchanges exchanges;
     private final Connections connections;
     private final SignIn signIn;
+    private final Delay delay;
     private final long bodyBytesMax;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "mq-http-timer");
@@ -80,11 +89,12 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
     private Filter fileCache;
 
-    private ExchangeFilter(Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
+    private ExchangeFilter(Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
         this.transport = transport;
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
+        this.delay = delay;
         // Base64 encodes three bytes as four.
         this.bodyBytesMax = configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + BODY_OVERHEAD_BYTES;
     }
@@ -94,8 +104,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
      * are open already, because each keeps state by filter index.
      */
     public static ExchangeFilter putInto(
-            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn) {
-        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn);
+            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
+        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
         long tick = StallDetector.TICK.toMillis();
@@ -195,9 +205,9 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 return filters.getStopAction();
             }
             exchange = begin(filters, request, content);
-            CompletableFuture<Void> signedIn = signInByToken(request, exchange);
-            if (!signedIn.isDone()) {
-                return suspend(filters, signedIn, filters::resume);
+            CompletableFuture<Void> admitted = admit(request, exchange);
+            if (!admitted.isDone()) {
+                return suspend(filters, admitted, filters::resume);
             }
         }
         return request.getAttribute(UPLOAD) instanceof Upload upload
@@ -242,6 +252,15 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                             () -> signIn.check(request, exchange.executor())));
         }
         return exchange;
+    }
+
+    private CompletableFuture<Void> admit(HttpRequestPacket request, Exchange exchange) {
+        CompletableFuture<Void> signedIn = signInByToken(request, exchange);
+        if (exchange.refusal().isPresent()) {
+            return signedIn;
+        }
+        CompletableFuture<Void> delayed = delay.await(request);
+        return delayed.isDone() ? signedIn : CompletableFuture.allOf(signedIn, delayed);
     }
 
     /** Authenticates without blocking, because after a key rotation every request with a JWT waits for the new keys. */

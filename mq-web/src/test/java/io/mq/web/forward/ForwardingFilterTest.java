@@ -2,6 +2,7 @@ package io.mq.web.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.cluster.Operation;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,15 +11,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ForwardingFilterTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "/node", "node/", "health", "cluster", "/cluster/nodes/n1/drain"})
+    @ValueSource(strings = {"node", "/node", "node/", "health", "endpoints", "overview", "history", "events", "access/me", "cluster", "/cluster/nodes/n1/drain"})
     void nodeAnswersForItself(String path) {
-        assertThat(ForwardingFilter.isForLeader(path)).isFalse();
+        assertThat(RestOperations.of(path)).isEqualTo(Operation.LOCAL);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topics", "topics/node", "groups/health", "", "nodes", "topics/cluster"})
+    @ValueSource(strings = {"topics", "topics/node", "groups", "topics/messages", "topics/t/shred", "%zz", "", "nodes", "topics/cluster"})
     void everythingElseIsTheLeaders(String path) {
-        assertThat(ForwardingFilter.isForLeader(path)).isTrue();
+        assertThat(RestOperations.of(path)).isEqualTo(Operation.CATALOG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topics/t/messages", "topics/t/partitions/0/messages/1", "topics/t/tail", "topics/t/scheduled/1", "topics/t/groups/explain/settle"})
+    void messageRequestsNeedNoCoordinator(String path) {
+        assertThat(RestOperations.of(path)).isEqualTo(Operation.MESSAGES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"groups/a+b", "groups/%61+b/offsets", "topics/t/groups/a%2Bb/explain"})
+    void groupRequestsAreRoutedByTheDecodedName(String path) {
+        assertThat(RestOperations.of(path)).isEqualTo(new Operation.Group("a+b"));
     }
 
     @Test

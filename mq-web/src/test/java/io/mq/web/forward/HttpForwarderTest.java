@@ -201,7 +201,7 @@ class HttpForwarderTest {
     void requestIsRefusedWhereNobodyLeads() {
         leadership.update(false, Optional.empty());
 
-        assertRefused(Reason.NOT_LEADER, "there is no leader", () -> get(requests.send(get("/x"), leadership)));
+        assertRefused(Reason.NOT_LEADER, "no leader", () -> get(requests.send(get("/x"), leadership)));
     }
 
     @Test

@@ -1,0 +1,82 @@
+package io.mq.core.broker;
+
+import io.mq.core.broker.group.Consumers;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.Operation;
+import io.mq.core.error.BrokerException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides for both the gRPC and the REST API which node serves an operation: this node, a shard leader or a group
+ * coordinator.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Router {
+
+    /** How long a request waits for a leader. Longer than a normal election. */
+    public static final Duration LEADER_WAIT = Duration.ofSeconds(2);
+
+    private final Shards shards;
+    private final Leadership catalog;
+    private final Consumers consumers;
+    private final Optional<NodeMembership> membership;
+
+    Router(Shards shards, Leadership catalog, Consumers consumers, Optional<NodeMembership> membership) {
+        this.shards = shards;
+        this.catalog = catalog;
+        this.consumers = consumers;
+        this.membership = membership;
+    }
+
+    /**
+     * Returns the leadership of the shard whose leader serves the operation, or {@link Leadership#ALONE} if no leader
+     * is needed. In both cases this node serves the operation if the result {@linkplain Leadership#isLeading leads}.
+     */
+    public Leadership route(Operation operation) {
+        if (operation instanceof Operation.Messages) {
+            return catalog.isLeading() || takesMessagesAnywhere() ? Leadership.ALONE : catalog;
+        }
+        if (operation instanceof Operation.Group group) {
+            return coordinator(group.coordinatorKey());
+        }
+        if (operation instanceof Operation.Subscription subscription) {
+            boolean isLocal = servesFetchSessions()
+                    && !shards.state().settings(subscription.group()).isQueue();
+            return isLocal ? Leadership.ALONE : coordinator(subscription.coordinatorKey());
+        }
+        if (operation instanceof Operation.ShardRead read) {
+            // Any node can reject an unknown shard.
+            boolean exists = read.shard() >= 0 && read.shard() < shards.count();
+            return exists ? shards.all().get(read.shard()).leadership() : Leadership.ALONE;
+        }
+        return operation instanceof Operation.Local ? Leadership.ALONE : catalog;
+    }
+
+    /** Returns the error for a request that found no leader. */
+    public static BrokerException noLeader() {
+        return BrokerException.notLeading(
+                "there is currently no leader: a majority of the nodes is not available, or an election is in progress; retry the call");
+    }
+
+    private Leadership coordinator(String key) {
+        return shards.coordinatorShard(key).leadership();
+    }
+
+    /**
+     * Returns whether this node delivers all partitions to its consumers from its own replicas, and contacts the group
+     * coordinator only for the assignment.
+     */
+    public boolean servesFetchSessions() {
+        return takesMessagesAnywhere() && consumers.servesAllShards();
+    }
+
+    /** Returns whether this node accepts publishes even when it is not the catalog's leader. */
+    private boolean takesMessagesAnywhere() {
+        return shards.count() > 1
+                && membership.filter(NodeMembership::isMember).isPresent()
+                && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
+    }
+}

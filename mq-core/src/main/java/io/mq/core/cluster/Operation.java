@@ -1,0 +1,38 @@
+package io.mq.core.cluster;
+
+/** What a gRPC call or REST request operates on, which determines the node that serves it. */
+public sealed interface Operation {
+
+    /** An operation that every node serves itself, such as a health check. */
+    Operation LOCAL = new Local();
+
+    /** Publishes, fetches or settles messages without being a member of a group. */
+    Operation MESSAGES = new Messages();
+
+    /** Reads or changes the catalog, for example by creating a topic. */
+    Operation CATALOG = new Catalog();
+
+    record Local() implements Operation {}
+
+    record Messages() implements Operation {}
+
+    record Catalog() implements Operation {}
+
+    /**
+     * Joins, describes or changes a consumer group.
+     *
+     * @param coordinatorKey the group name, or the topic name for a consumer without a group
+     */
+    record Group(String coordinatorKey) implements Operation {}
+
+    /**
+     * Streams messages from all shards to a consumer.
+     *
+     * @param group empty for a consumer without a group
+     * @param coordinatorKey as in {@link Group}
+     */
+    record Subscription(String group, String coordinatorKey) implements Operation {}
+
+    /** Streams messages from one shard. The shard number comes from the client and may be invalid. */
+    record ShardRead(int shard) implements Operation {}
+}

@@ -1,0 +1,91 @@
+package io.mq.web.forward;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.Router;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.Operation;
+import io.mq.web.request.BasePaths;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+
+/**
+ * Delays requests that need a leader while none is known. They wait before they enter the servlet container, so they
+ * hold no thread, and this node can still serve them if it wins the election.
+ *
+ * <p>Thread-safe.
+ */
+public final class LeaderWait {
+
+    private static final CompletableFuture<Void> NO_WAIT = CompletableFuture.completedFuture(null);
+
+    private final Router router;
+    private final List<Leadership> leaderships;
+    private final Duration timeout;
+
+    /** Holds as many requests as can be forwarded at once after the election. Further requests do not wait. */
+    private final Queue<Waiter> waiters = new LinkedBlockingQueue<>(HttpForwarder.REQUESTS_MAX);
+
+    /** Saves parsing the path in normal operation. */
+    private volatile boolean hasAllLeaders;
+
+    private record Waiter(Operation operation, CompletableFuture<Void> done) {}
+
+    public LeaderWait(Broker broker, Duration timeout) {
+        this.router = broker.router();
+        this.leaderships = broker.leaderships();
+        this.timeout = timeout;
+        leaderships.forEach(leadership -> leadership.onChange(this::leadershipChanged));
+        leadershipChanged();
+    }
+
+    /**
+     * Completes, on any thread, when the request can be routed or the timeout has passed. The future never fails:
+     * {@link HttpForwarder} rejects a request that still has no leader.
+     */
+    public CompletableFuture<Void> await(HttpRequestPacket request) {
+        if (hasAllLeaders || request.containsHeader(HttpForwarder.FORWARDED_BY)) {
+            return NO_WAIT;
+        }
+        String path = request.getRequestURI();
+        if (!path.startsWith(BasePaths.API + "/")) {
+            return NO_WAIT;
+        }
+        Waiter waiter =
+                new Waiter(RestOperations.of(path.substring(BasePaths.API.length())), new CompletableFuture<>());
+        // Register before looking up the leader, so that no leader change is missed.
+        if (!waiters.offer(waiter)) {
+            return NO_WAIT;
+        }
+        releaseIfRoutable(waiter);
+        return waiter.done()
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRun(() -> waiters.remove(waiter));
+    }
+
+    int waitingCount() {
+        return waiters.size();
+    }
+
+    private void leadershipChanged() {
+        // Shards report concurrently, and an older result must not overwrite a newer one.
+        synchronized (this) {
+            hasAllLeaders = leaderships.stream().allMatch(LeaderWait::hasLeader);
+        }
+        waiters.forEach(this::releaseIfRoutable);
+    }
+
+    private void releaseIfRoutable(Waiter waiter) {
+        if (hasLeader(router.route(waiter.operation()))) {
+            waiter.done().complete(null);
+        }
+    }
+
+    private static boolean hasLeader(Leadership leadership) {
+        return leadership.isLeading() || leadership.otherLeader().isPresent();
+    }
+}
