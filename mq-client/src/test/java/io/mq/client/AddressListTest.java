@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class AddressListTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final FakeBroker broker = FakeBroker.start(1);
     private final FakeServer first = FakeServer.start(broker.service());
@@ -58,7 +58,7 @@ class AddressListTest {
 
     private static List<String> poll(Consumer consumer, int count) {
         List<String> all = new ArrayList<>();
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             consumer.poll(Duration.ofMillis(200)).forEach(message -> all.add(message.payloadText()));
             return all.size() >= count;
         });

@@ -23,7 +23,7 @@ class ConsumerChaosTest {
 
     private static final int SEEDS = 8;
     private static final int MESSAGES = 1000;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
     void messagesAreHandedOutInOrderWithoutAGap() {
@@ -52,7 +52,7 @@ class ConsumerChaosTest {
             int stored = 0;
             int steals = 0;
             List<Long> jumps = new ArrayList<>();
-            long until = System.nanoTime() + PATIENCE.toNanos();
+            long until = System.nanoTime() + TIMEOUT.toNanos();
             while ((next[0] < MESSAGES) && System.nanoTime() - until < 0) {
                 if (stored < MESSAGES && random.nextInt(3) > 0) {
                     int count = Math.min(MESSAGES - stored, 1 + random.nextInt(60));

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsumerTest {
 
     private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SHORT = Duration.ofMillis(200);
 
     private final FakeBroker broker = FakeBroker.start(2);
@@ -86,7 +86,7 @@ class ConsumerTest {
 
     private static List<String> poll(Consumer consumer, int count) {
         List<String> all = new ArrayList<>();
-        long until = System.nanoTime() + PATIENCE.toNanos();
+        long until = System.nanoTime() + TIMEOUT.toNanos();
         while (all.size() < count && System.nanoTime() - until < 0) {
             all.addAll(texts(consumer.poll(SHORT)));
         }
@@ -613,7 +613,7 @@ class ConsumerTest {
             broker.comeBack(port);
             assertEnds(closing);
             assertThat(commit)
-                    .failsWithin(PATIENCE)
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .havingCause()
                     .isInstanceOfSatisfying(

@@ -37,11 +37,11 @@ class HealthServiceTest {
     }
 
     private List<ServingStatus> watch(String service) {
-        List<ServingStatus> told = new CopyOnWriteArrayList<>();
+        List<ServingStatus> reported = new CopyOnWriteArrayList<>();
         HealthGrpc.newStub(server.channel()).watch(of(service), new StreamObserver<>() {
             @Override
             public void onNext(HealthCheckResponse response) {
-                told.add(response.getStatus());
+                reported.add(response.getStatus());
             }
 
             @Override
@@ -50,8 +50,8 @@ class HealthServiceTest {
             @Override
             public void onCompleted() {}
         });
-        await().until(() -> !told.isEmpty());
-        return told;
+        await().until(() -> !reported.isEmpty());
+        return reported;
     }
 
     private void failTheJournal() {
@@ -118,19 +118,19 @@ class HealthServiceTest {
 
     @Test
     void watchersAreToldWhenTheJournalFails() {
-        List<ServingStatus> told = watch("mq.MessageQueueService");
+        List<ServingStatus> reported = watch("mq.MessageQueueService");
 
         failTheJournal();
 
-        await().untilAsserted(() -> assertThat(told).containsExactly(ServingStatus.SERVING, ServingStatus.NOT_SERVING));
+        await().untilAsserted(() -> assertThat(reported).containsExactly(ServingStatus.SERVING, ServingStatus.NOT_SERVING));
     }
 
     @Test
     void watchersAreToldWhenTheServerCloses() {
-        List<ServingStatus> told = watch("");
+        List<ServingStatus> reported = watch("");
 
         server.server().close();
 
-        assertThat(told).startsWith(ServingStatus.SERVING, ServingStatus.NOT_SERVING);
+        assertThat(reported).startsWith(ServingStatus.SERVING, ServingStatus.NOT_SERVING);
     }
 }

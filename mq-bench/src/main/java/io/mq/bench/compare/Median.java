@@ -8,10 +8,10 @@ public final class Median {
 
     private Median() {}
 
-    /** @param figures at least one value */
-    public static double of(List<Double> figures) {
+    /** @param results at least one value */
+    public static double of(List<Double> results) {
         double[] sorted =
-                figures.stream().mapToDouble(Double::doubleValue).sorted().toArray();
+                results.stream().mapToDouble(Double::doubleValue).sorted().toArray();
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1
                 ? sorted[middle]

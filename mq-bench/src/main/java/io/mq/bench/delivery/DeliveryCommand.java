@@ -66,14 +66,14 @@ public final class DeliveryCommand implements Callable<Integer> {
             throw new IOException(
                     "--beside %s is not a file; specify the mq-server.jar of another version".formatted(beside.get()));
         }
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "delivery");
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "delivery");
         try (RestartableServer reference = RestartableServer.start(beside);
                 RestartableServer measured = RestartableServer.start(Optional.empty())) {
-            figures.put("full_batches_delivered_per_s", compare(measured, reference, FULL_BATCH_BYTES));
-            figures.put("small_batches_delivered_per_s", compare(measured, reference, SMALL_BATCH_BYTES));
+            results.put("full_batches_delivered_per_s", compare(measured, reference, FULL_BATCH_BYTES));
+            results.put("small_batches_delivered_per_s", compare(measured, reference, SMALL_BATCH_BYTES));
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 

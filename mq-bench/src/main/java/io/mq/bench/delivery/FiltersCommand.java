@@ -47,8 +47,8 @@ public final class FiltersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "filters");
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "filters");
         try (Target target = server.open()) {
             String topic = "filters-" + Long.toUnsignedString(System.nanoTime(), Character.MAX_RADIX);
             PrefilledTopic backlog = new PrefilledTopic(
@@ -56,13 +56,13 @@ public final class FiltersCommand implements Callable<Integer> {
                     number -> target.endpoint().client());
             backlog.publish(
                     MESSAGES, number -> Message.of(new byte[BYTES]).withHeader("region", "r" + number % REGIONS));
-            figures.put("all_match_passed_per_s", compare(backlog, new Selection("region <> 'none'", 1)));
-            figures.put("tenth_matches_passed_per_s", compare(backlog, new Selection("region = 'r0'", REGIONS)));
+            results.put("all_match_passed_per_s", compare(backlog, new Selection("region <> 'none'", 1)));
+            results.put("tenth_matches_passed_per_s", compare(backlog, new Selection("region = 'r0'", REGIONS)));
             try (MqClient client = target.endpoint().client()) {
                 client.admin().deleteTopic(topic).join();
             }
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 

@@ -99,17 +99,17 @@ abstract class EchoCommand implements Callable<Integer> {
     }
 
     private void report(Medians medians, Map<String, Object> memory) {
-        Map<String, Object> figures = new LinkedHashMap<>();
+        Map<String, Object> results = new LinkedHashMap<>();
         // In human-readable output, the progress lines have already shown the medians.
         if (!output.isHumanReadable()) {
-            figures.put("workload", name);
-            figures.put("bytes", (long) bytes);
-            figures.put("in_flight", (long) inFlight);
-            figures.put("publish_per_s", medians.measured());
-            figures.put("echo_per_s", medians.reference());
-            figures.put("ratio", medians.ratio());
+            results.put("workload", name);
+            results.put("bytes", (long) bytes);
+            results.put("in_flight", (long) inFlight);
+            results.put("publish_per_s", medians.measured());
+            results.put("echo_per_s", medians.reference());
+            results.put("ratio", medians.ratio());
         }
-        figures.putAll(memory);
-        output.print(figures, System.out);
+        results.putAll(memory);
+        output.print(results, System.out);
     }
 }

@@ -76,16 +76,16 @@ public final class ClustersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "clusters");
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "clusters");
         try (DeliveringCluster reference = DeliveringCluster.start(1, beside);
                 DeliveringCluster measured = DeliveringCluster.start(shards)) {
-            figures.put("published_per_s", compare(measured, reference, cluster -> cluster.publish(MESSAGES, BYTES)));
-            figures.put("delivered_per_s", compare(measured, reference, cluster -> cluster.deliver(GROUPS)));
-            figures.put("nodes", GroupsCommand.nodes(measured.work()));
-            figures.put("nodes_of_reference", GroupsCommand.nodes(reference.work()));
-            figures.put("p99_ms", compare(measured, reference, ClustersCommand::p99));
-            figures.put("rss_mib_max", beside((double) measured.residentMegabytesMax(), (double)
+            results.put("published_per_s", compare(measured, reference, cluster -> cluster.publish(MESSAGES, BYTES)));
+            results.put("delivered_per_s", compare(measured, reference, cluster -> cluster.deliver(GROUPS)));
+            results.put("nodes", GroupsCommand.nodes(measured.work()));
+            results.put("nodes_of_reference", GroupsCommand.nodes(reference.work()));
+            results.put("p99_ms", compare(measured, reference, ClustersCommand::p99));
+            results.put("rss_mib_max", beside((double) measured.residentMegabytesMax(), (double)
                     reference.residentMegabytesMax()));
             List<DoubleSummaryStatistics> ofMeasured = new ArrayList<>();
             List<DoubleSummaryStatistics> ofReference = new ArrayList<>();
@@ -93,10 +93,10 @@ public final class ClustersCommand implements Callable<Integer> {
                 ofMeasured.add(gaps(measured));
                 ofReference.add(gaps(reference));
             }
-            figures.put("gap_ms", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMax));
-            figures.put("gap_ms_of_best_partition", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMin));
+            results.put("gap_ms", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMax));
+            results.put("gap_ms_of_best_partition", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMin));
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 

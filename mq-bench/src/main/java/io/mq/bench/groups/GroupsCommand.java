@@ -65,10 +65,10 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "groups");
-        figures.put("groups", (long) groups);
-        figures.put("bytes", (long) bytes);
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "groups");
+        results.put("groups", (long) groups);
+        results.put("bytes", (long) bytes);
         try (DeliveringCluster one = DeliveringCluster.start(1);
                 DeliveringCluster several = DeliveringCluster.start(shards)) {
             one.publish(messages, bytes);
@@ -78,13 +78,13 @@ public final class GroupsCommand implements Callable<Integer> {
                             new Side("1 shard", () -> one.deliver(groups)),
                             output.progress(System.out))
                     .run(rounds);
-            figures.put("delivered_per_s", delivered.measured());
-            figures.put("delivered_per_s_of_one_shard", delivered.reference());
-            figures.put("ratio", delivered.ratio());
-            figures.put("nodes", nodes(several.work()));
-            figures.put("nodes_of_one_shard", nodes(one.work()));
+            results.put("delivered_per_s", delivered.measured());
+            results.put("delivered_per_s_of_one_shard", delivered.reference());
+            results.put("ratio", delivered.ratio());
+            results.put("nodes", nodes(several.work()));
+            results.put("nodes_of_one_shard", nodes(one.work()));
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 
@@ -97,14 +97,14 @@ public final class GroupsCommand implements Callable<Integer> {
             shares.add(node.bytes() / all);
             micros.add(node.messages() == 0 ? 0 : node.cpuNanos() / 1e3 / node.messages());
         }
-        Map<String, Object> figures = new LinkedHashMap<>();
+        Map<String, Object> results = new LinkedHashMap<>();
         for (int i = 0; i < work.size(); i++) {
-            figures.put("n%d_share".formatted(i + 1), shares.get(i));
-            figures.put(
+            results.put("n%d_share".formatted(i + 1), shares.get(i));
+            results.put(
                     "n%d_bytes_per_message".formatted(i + 1),
                     work.get(i).bytes() / Math.max(1, work.get(i).messages()));
-            figures.put("n%d_cpu_us_per_message".formatted(i + 1), micros.get(i));
+            results.put("n%d_cpu_us_per_message".formatted(i + 1), micros.get(i));
         }
-        return figures;
+        return results;
     }
 }

@@ -70,26 +70,26 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "members");
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "members");
         try (DeliveringCluster cluster = DeliveringCluster.start(shards)) {
             try {
                 cluster.publish(DeliveringCluster.PARTITIONS, 1);
-                figures.put("rss_mib_max_without", cluster.residentMegabytesMax());
+                results.put("rss_mib_max_without", cluster.residentMegabytesMax());
                 join(cluster);
                 awaitSettled();
-                figures.put("looking_alone_ms", awaitSettled());
-                figures.put("rss_mib_max", cluster.residentMegabytesMax());
+                results.put("looking_alone_ms", awaitSettled());
+                results.put("rss_mib_max", cluster.residentMegabytesMax());
                 assignments.set(0);
                 cluster.killLeader();
-                figures.put("settled_after_ms", awaitSettled());
-                figures.put("partitions_assigned_anew", assignments.get());
-                figures.put("rss_mib_max_after", cluster.residentMegabytesMax());
+                results.put("settled_after_ms", awaitSettled());
+                results.put("partitions_assigned_anew", assignments.get());
+                results.put("rss_mib_max_after", cluster.residentMegabytesMax());
             } finally {
                 clients.forEach(MqClient::close);
             }
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 

@@ -67,31 +67,31 @@ public final class LatencyCommand implements Callable<Integer> {
     }
 
     private void report(Latencies latencies, Map<String, Object> memory) {
-        Map<String, Object> figures = new LinkedHashMap<>();
+        Map<String, Object> results = new LinkedHashMap<>();
         if (output.isHumanReadable()) {
             System.out.printf("%d messages/s of %d bytes, ms from the moment each was due%n", rate, bytes);
             System.out.println("                  p50      p99    p99.9      max");
             System.out.println("acknowledged" + row(latencies.acknowledged()));
             System.out.println("delivered   " + row(latencies.delivered()));
         } else {
-            figures.put("workload", "latency");
-            figures.put("rate", (long) rate);
-            figures.put("bytes", (long) bytes);
-            figures.put("ack_ms", millis(latencies.acknowledged()));
-            figures.put("delivery_ms", millis(latencies.delivered()));
+            results.put("workload", "latency");
+            results.put("rate", (long) rate);
+            results.put("bytes", (long) bytes);
+            results.put("ack_ms", millis(latencies.acknowledged()));
+            results.put("delivery_ms", millis(latencies.delivered()));
         }
-        figures.putAll(memory);
-        output.print(figures, System.out);
+        results.putAll(memory);
+        output.print(results, System.out);
     }
 
     private static Map<String, Object> millis(Histogram nanos) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("p50", Latencies.percentile(nanos, 50));
-        figures.put("p99", Latencies.percentile(nanos, 99));
-        figures.put("p999", Latencies.percentile(nanos, 99.9));
-        figures.put("max", Latencies.max(nanos));
-        figures.put("count", nanos.getTotalCount());
-        return figures;
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("p50", Latencies.percentile(nanos, 50));
+        results.put("p99", Latencies.percentile(nanos, 99));
+        results.put("p999", Latencies.percentile(nanos, 99.9));
+        results.put("max", Latencies.max(nanos));
+        results.put("count", nanos.getTotalCount());
+        return results;
     }
 
     private static String row(Histogram nanos) {

@@ -27,9 +27,9 @@ abstract class LoadCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws Exception {
         try (Target target = server.open()) {
-            Map<String, Object> figures = new LinkedHashMap<>(run(new LoadRun(target.endpoint(), load)));
-            figures.putAll(target.memoryFigures());
-            output.print(figures, System.out);
+            Map<String, Object> results = new LinkedHashMap<>(run(new LoadRun(target.endpoint(), load)));
+            results.putAll(target.memoryFigures());
+            output.print(results, System.out);
         }
         return 0;
     }

@@ -64,7 +64,7 @@ final class LoadRun {
         producers.clear();
         readAll("warm-up", new Meter());
         readAll("load", delivered);
-        return figures("consume", false, true);
+        return results("consume", false, true);
     }
 
     private void readAll(String group, Meter meter) throws IOException, InterruptedException {
@@ -95,7 +95,7 @@ final class LoadRun {
         producers.forEach(ProducerLoad::close);
         consumers.forEach(ConsumerLoad::close);
         requireSuccess();
-        return figures(workload, hasProducers, hasConsumers);
+        return results(workload, hasProducers, hasConsumers);
     }
 
     private void pause(int seconds) throws IOException, InterruptedException {
@@ -109,26 +109,26 @@ final class LoadRun {
         }
     }
 
-    private Map<String, Object> figures(String workload, boolean hasProducers, boolean hasConsumers) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", workload);
-        figures.put("bytes", (long) load.bytes);
-        figures.put("partitions", (long) load.partitions);
-        figures.put("codec", load.codec.name());
+    private Map<String, Object> results(String workload, boolean hasProducers, boolean hasConsumers) {
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", workload);
+        results.put("bytes", (long) load.bytes);
+        results.put("partitions", (long) load.partitions);
+        results.put("codec", load.codec.name());
         if (hasProducers) {
-            figures.put("producers", (long) load.producers);
-            figures.put("published_per_s", acknowledged.perSecond());
-            figures.put("published_MB_per_s", acknowledged.perSecond() * load.bytes / 1e6);
-            figures.putAll(acknowledged.millis("ack"));
+            results.put("producers", (long) load.producers);
+            results.put("published_per_s", acknowledged.perSecond());
+            results.put("published_MB_per_s", acknowledged.perSecond() * load.bytes / 1e6);
+            results.putAll(acknowledged.millis("ack"));
         }
         if (hasConsumers) {
-            figures.put("consumers", (long) load.consumers);
-            figures.put("delivered_per_s", delivered.perSecond());
-            figures.put("delivered_MB_per_s", delivered.perSecond() * load.bytes / 1e6);
+            results.put("consumers", (long) load.consumers);
+            results.put("delivered_per_s", delivered.perSecond());
+            results.put("delivered_MB_per_s", delivered.perSecond() * load.bytes / 1e6);
         }
         if (hasProducers && hasConsumers) {
-            figures.putAll(delivered.millis("delivery"));
+            results.putAll(delivered.millis("delivery"));
         }
-        return figures;
+        return results;
     }
 }

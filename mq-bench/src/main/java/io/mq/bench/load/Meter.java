@@ -54,11 +54,11 @@ final class Meter {
 
     /** Returns latency percentiles in milliseconds, with the prefix added to each name. */
     Map<String, Object> millis(String prefix) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put(prefix + "_p50_ms", nanos.getValueAtPercentile(50) / 1e6);
-        figures.put(prefix + "_p99_ms", nanos.getValueAtPercentile(99) / 1e6);
-        figures.put(prefix + "_p99.9_ms", nanos.getValueAtPercentile(99.9) / 1e6);
-        figures.put(prefix + "_max_ms", nanos.getMaxValue() / 1e6);
-        return figures;
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put(prefix + "_p50_ms", nanos.getValueAtPercentile(50) / 1e6);
+        results.put(prefix + "_p99_ms", nanos.getValueAtPercentile(99) / 1e6);
+        results.put(prefix + "_p99.9_ms", nanos.getValueAtPercentile(99.9) / 1e6);
+        results.put(prefix + "_max_ms", nanos.getMaxValue() / 1e6);
+        return results;
     }
 }

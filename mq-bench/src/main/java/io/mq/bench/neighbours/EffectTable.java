@@ -30,19 +30,19 @@ final class EffectTable {
     /** Formats each result as one line of JSON. */
     static String json(List<Effect> effects) {
         return effects.stream()
-                .map(effect -> Json.of(figures(effect, effects.get(0))) + System.lineSeparator())
+                .map(effect -> Json.of(results(effect, effects.get(0))) + System.lineSeparator())
                 .collect(Collectors.joining());
     }
 
-    private static Map<String, Object> figures(Effect effect, Effect alone) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "neighbours");
-        figures.put("neighbour", effect.neighbour());
-        figures.put("acts", effect.acts());
-        figures.put("p50", effect.millis(50));
-        figures.put("p99", effect.millis(99));
-        figures.put("p99.9", effect.millis(99.9));
-        figures.put("p99_ratio", effect.p99Ratio(alone));
-        return figures;
+    private static Map<String, Object> results(Effect effect, Effect alone) {
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "neighbours");
+        results.put("neighbour", effect.neighbour());
+        results.put("acts", effect.acts());
+        results.put("p50", effect.millis(50));
+        results.put("p99", effect.millis(99));
+        results.put("p99.9", effect.millis(99.9));
+        results.put("p99_ratio", effect.p99Ratio(alone));
+        return results;
     }
 }

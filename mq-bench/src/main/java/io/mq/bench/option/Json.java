@@ -9,16 +9,16 @@ public final class Json {
 
     private Json() {}
 
-    /** @param figures the results in output order; each value is a number, a string without quotes, or a nested map */
-    public static String of(Map<?, ?> figures) {
-        return figures.entrySet().stream()
+    /** @param results the results in output order; each value is a number, a string without quotes, or a nested map */
+    public static String of(Map<?, ?> results) {
+        return results.entrySet().stream()
                 .map(figure -> "\"%s\": %s".formatted(figure.getKey(), value(figure.getValue())))
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
     private static String value(Object value) {
-        if (value instanceof Map<?, ?> figures) {
-            return of(figures);
+        if (value instanceof Map<?, ?> results) {
+            return of(results);
         }
         return value instanceof Number ? plain(value) : "\"" + value + "\"";
     }

@@ -31,15 +31,15 @@ public final class OutputMixin {
     /**
      * Prints the results. Nested maps become objects in JSON, and dotted names in the other formats.
      *
-     * @param figures the results in output order; each value is a number, a string without quotes, or a nested map
+     * @param results the results in output order; each value is a number, a string without quotes, or a nested map
      */
-    public void print(Map<String, Object> figures, PrintStream out) {
+    public void print(Map<String, Object> results, PrintStream out) {
         if (isJsonWanted) {
-            out.println(Json.of(figures));
+            out.println(Json.of(results));
             return;
         }
         Map<String, Object> flat = new LinkedHashMap<>();
-        flatten("", figures, flat);
+        flatten("", results, flat);
         if (isCsvWanted) {
             out.println(String.join(",", flat.keySet()));
             out.println(flat.values().stream().map(Json::plain).collect(Collectors.joining(",")));
@@ -51,8 +51,8 @@ public final class OutputMixin {
         }
     }
 
-    private static void flatten(String prefix, Map<?, ?> figures, Map<String, Object> flat) {
-        figures.forEach((name, value) -> {
+    private static void flatten(String prefix, Map<?, ?> results, Map<String, Object> flat) {
+        results.forEach((name, value) -> {
             if (value instanceof Map<?, ?> inner) {
                 flatten(prefix + name + ".", inner, flat);
             } else {

@@ -53,9 +53,9 @@ final class PeerLoadCommand implements Callable<Integer> {
             Workload.warmUp(client, budget);
             for (Workload workload : workloads) {
                 System.out.println(STARTED + " " + workload.label());
-                List<Double> figures = workload.run(client, budget);
+                List<Double> results = workload.run(client, budget);
                 System.out.println(MEASURED + " " + workload.label() + " "
-                        + figures.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+                        + results.stream().map(String::valueOf).collect(Collectors.joining(" ")));
             }
         }
         return 0;

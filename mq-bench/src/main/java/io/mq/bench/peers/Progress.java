@@ -31,16 +31,16 @@ final class Progress {
     /**
      * Prints one workload's results from one run. Prints nothing in JSON mode, which outputs only the final results.
      */
-    void measured(String title, Workload workload, List<Double> figures) {
+    void measured(String title, Workload workload, List<Double> results) {
         if (isJsonWanted) {
             return;
         }
         clear();
         Measure measure = workload.measure();
         StringBuilder line = new StringBuilder("%-26s %-14s".formatted(title, workload.label()));
-        for (int i = 0; i < figures.size(); i++) {
+        for (int i = 0; i < results.size(); i++) {
             String name = measure.figures().get(i);
-            line.append(name.isEmpty() ? "" : " " + name).append(' ').append(measure.format(figures.get(i)));
+            line.append(name.isEmpty() ? "" : " " + name).append(' ').append(measure.format(results.get(i)));
         }
         System.out.println(line.append(' ').append(measure.unit()));
     }

@@ -17,10 +17,10 @@ final class Results {
     private final Map<Workload, Map<String, List<List<Double>>>> runs = new EnumMap<>(Workload.class);
     private final Map<Workload, Map<String, Long>> rssPeaks = new EnumMap<>(Workload.class);
 
-    void add(Workload workload, String broker, List<Double> figures) {
+    void add(Workload workload, String broker, List<Double> results) {
         runs.computeIfAbsent(workload, absent -> new LinkedHashMap<>())
                 .computeIfAbsent(broker, absent -> new ArrayList<>())
-                .add(figures);
+                .add(results);
     }
 
     /** @param bytes the peak resident memory of the broker's processes during this workload */
@@ -41,7 +41,7 @@ final class Results {
     /** @param figure an index into {@code workload.measure().figures()} */
     double median(Workload workload, String broker, int figure) {
         return Median.of(runs.get(workload).get(broker).stream()
-                .map(figures -> figures.get(figure))
+                .map(results -> results.get(figure))
                 .toList());
     }
 

@@ -96,27 +96,27 @@ public final class ScaleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "scale");
-        figures.put("bytes", (long) bytes);
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "scale");
+        results.put("bytes", (long) bytes);
         try (Target target = server.open()) {
             createIdleTopic(target);
             // Measure memory first. After a load the server frees memory gradually, which would distort the result.
             Map<String, Object> memory = memoryOfSubscriptions(target);
-            figures.put("keyless", ofPartitions(target, Spread.KEYLESS, "without keys"));
-            figures.put("partitions", ofPartitions(target, Spread.ROUND_ROBIN, "in turn"));
+            results.put("keyless", ofPartitions(target, Spread.KEYLESS, "without keys"));
+            results.put("partitions", ofPartitions(target, Spread.ROUND_ROBIN, "in turn"));
             Map<String, Object> ofSubscriptions = ofSubscriptions(target);
             ofSubscriptions.putAll(memory);
-            figures.put("subscriptions", ofSubscriptions);
-            figures.putAll(target.memoryFigures());
+            results.put("subscriptions", ofSubscriptions);
+            results.putAll(target.memoryFigures());
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 
     private Map<String, Object> ofPartitions(Target target, Spread spread, String how)
             throws IOException, InterruptedException {
-        return figures(
+        return results(
                 partitions,
                 compare(
                         new Side(
@@ -126,7 +126,7 @@ public final class ScaleCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> ofSubscriptions(Target target) throws IOException, InterruptedException {
-        return figures(
+        return results(
                 subscriptions,
                 compare(
                         new Side("%,d idle subscriptions".formatted(subscriptions), beside(target, subscriptions)),
@@ -189,18 +189,18 @@ public final class ScaleCommand implements Callable<Integer> {
     }
 
     static Map<String, Object> each(Footprint before, Footprint after, int more) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("heap_bytes_each", Math.round((double) (after.heapBytes() - before.heapBytes()) / more));
-        figures.put("rss_bytes_each", Math.round((double) (after.rssBytes() - before.rssBytes()) / more));
-        return figures;
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("heap_bytes_each", Math.round((double) (after.heapBytes() - before.heapBytes()) / more));
+        results.put("rss_bytes_each", Math.round((double) (after.rssBytes() - before.rssBytes()) / more));
+        return results;
     }
 
-    static Map<String, Object> figures(int count, Medians medians) {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("count", (long) count);
-        figures.put("published_per_s", medians.measured());
-        figures.put("published_per_s_with_1", medians.reference());
-        figures.put("ratio", medians.ratio());
-        return figures;
+    static Map<String, Object> results(int count, Medians medians) {
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("count", (long) count);
+        results.put("published_per_s", medians.measured());
+        results.put("published_per_s_with_1", medians.reference());
+        results.put("ratio", medians.ratio());
+        return results;
     }
 }

@@ -55,10 +55,10 @@ public final class SecuredStartCommand implements Callable<Integer> {
         } finally {
             Directories.delete(directory);
         }
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "secured-start");
-        samples.forEach((name, values) -> figures.put(name, Median.of(values)));
-        output.print(figures, System.out);
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "secured-start");
+        samples.forEach((name, values) -> results.put(name, Median.of(values)));
+        output.print(results, System.out);
         return 0;
     }
 

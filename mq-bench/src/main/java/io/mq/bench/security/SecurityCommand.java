@@ -84,16 +84,16 @@ public final class SecurityCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", "security");
-        figures.put("bytes", (long) bytes);
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", "security");
+        results.put("bytes", (long) bytes);
         for (Layer layer : only) {
             try (Target without = layer.startWithout();
                     Target with = layer.startWith()) {
-                figures.put(layer.label(), compare(layer, with, without));
+                results.put(layer.label(), compare(layer, with, without));
             }
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 
@@ -105,14 +105,14 @@ public final class SecurityCommand implements Callable<Integer> {
                         output.progress(System.out))
                 .run(rounds);
         Medians millis = acknowledgements(with, without);
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("published_per_s", published.measured());
-        figures.put("published_per_s_without", published.reference());
-        figures.put("published_ratio", published.ratio());
-        figures.put("ack_p99_ms", millis.measured());
-        figures.put("ack_p99_ms_without", millis.reference());
-        figures.put("ack_p99_ratio", millis.ratio());
-        return figures;
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("published_per_s", published.measured());
+        results.put("published_per_s_without", published.reference());
+        results.put("published_ratio", published.ratio());
+        results.put("ack_p99_ms", millis.measured());
+        results.put("ack_p99_ms_without", millis.reference());
+        results.put("ack_p99_ratio", millis.ratio());
+        return results;
     }
 
     private PublishRate publishing(Target target) {

@@ -40,11 +40,11 @@ public final class ServerMemory {
      * Returns the peak resident memory since startup and the current heap use, including garbage. Unavailable values
      * are omitted.
      */
-    public Map<String, Object> figures() {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        resident.peakBytes().ifPresent(bytes -> figures.put("rss_peak_bytes", bytes));
-        heapUsedBytes().ifPresent(bytes -> figures.put("heap_used_bytes", bytes));
-        return figures;
+    public Map<String, Object> statistics() {
+        Map<String, Object> results = new LinkedHashMap<>();
+        resident.peakBytes().ifPresent(bytes -> results.put("rss_peak_bytes", bytes));
+        heapUsedBytes().ifPresent(bytes -> results.put("heap_used_bytes", bytes));
+        return results;
     }
 
     /**

@@ -42,7 +42,7 @@ public final class ServerMixin {
          * Returns the server's memory statistics by name, or an empty map if the benchmark did not start the server.
          */
         public Map<String, Object> memoryFigures() {
-            return memory.map(ServerMemory::figures).orElse(Map.of());
+            return memory.map(ServerMemory::statistics).orElse(Map.of());
         }
 
         @Override

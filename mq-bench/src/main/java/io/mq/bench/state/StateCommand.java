@@ -68,59 +68,59 @@ abstract class StateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         int count = isQuick ? Math.max(2, messages / QUICK_DIVISOR) : messages;
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("workload", spec.name());
-        figures.put("messages", (long) count);
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("workload", spec.name());
+        results.put("messages", (long) count);
         try (RestartableServer server = RestartableServer.start(Optional.empty())) {
-            figures.put("empty", empty(server));
-            figures.put("filled", filled(server, count));
-            figures.put("restart_s", server.restart());
-            figures.put("restarted", counted(server, count));
+            results.put("empty", empty(server));
+            results.put("filled", filled(server, count));
+            results.put("restart_s", server.restart());
+            results.put("restarted", counted(server, count));
         }
-        output.print(figures, System.out);
+        output.print(results, System.out);
         return 0;
     }
 
     private static Map<String, Object> empty(RestartableServer server) throws IOException {
-        Map<String, Object> figures = new LinkedHashMap<>();
+        Map<String, Object> results = new LinkedHashMap<>();
         // Use a restart as the baseline. A first start does extra work and would make the later restart look fast.
-        figures.put("restart_s", server.restart());
+        results.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();
         }
-        figures.put("heap_bytes", server.heapBytesAfterGc());
-        figures.put("disk_bytes", server.diskBytes());
-        return figures;
+        results.put("heap_bytes", server.heapBytesAfterGc());
+        results.put("disk_bytes", server.diskBytes());
+        return results;
     }
 
     private Map<String, Object> filled(RestartableServer server, int count) throws IOException, InterruptedException {
-        Map<String, Object> figures = new LinkedHashMap<>();
+        Map<String, Object> results = new LinkedHashMap<>();
         long start = System.nanoTime();
         fill(server.endpoint(), count);
-        figures.put("fill_s", (System.nanoTime() - start) / 1e9);
-        figures.put("last_checkpoint_s", server.awaitCheckpoint());
-        figures.put("checkpoints", (long) server.metric("mq_checkpoint_seconds_count"));
-        figures.put("all_checkpoints_s", server.metric("mq_checkpoint_seconds_sum"));
-        figures.put("disk_bytes", server.diskBytes());
-        figures.putAll(counted(server, count));
-        return figures;
+        results.put("fill_s", (System.nanoTime() - start) / 1e9);
+        results.put("last_checkpoint_s", server.awaitCheckpoint());
+        results.put("checkpoints", (long) server.metric("mq_checkpoint_seconds_count"));
+        results.put("all_checkpoints_s", server.metric("mq_checkpoint_seconds_sum"));
+        results.put("disk_bytes", server.diskBytes());
+        results.putAll(counted(server, count));
+        return results;
     }
 
     private Map<String, Object> counted(RestartableServer server, int count) throws IOException {
-        Map<String, Object> figures = new TreeMap<>();
+        Map<String, Object> results = new TreeMap<>();
         List<Double> millis = new ArrayList<>();
         try (MqClient client = server.endpoint().client()) {
             // Connect first, so that connection setup is not timed.
             client.admin().listGroups("", "").join();
             for (int i = 0; i < COUNTS; i++) {
                 long start = System.nanoTime();
-                figures.putAll(count(client.admin(), count));
+                results.putAll(count(client.admin(), count));
                 millis.add((System.nanoTime() - start) / 1e6);
             }
         }
-        figures.put("count_ms_first", millis.get(0));
-        figures.put("count_ms_median", Median.of(millis));
-        figures.put("heap_bytes", server.heapBytesAfterGc());
-        return figures;
+        results.put("count_ms_first", millis.get(0));
+        results.put("count_ms_median", Median.of(millis));
+        results.put("heap_bytes", server.heapBytesAfterGc());
+        return results;
     }
 }

@@ -34,9 +34,9 @@ class NeighbourCommandTest {
         public void close() {}
     }
 
-    private String obey(String told) throws IOException {
+    private String obey(String reported) throws IOException {
         NeighbourCommand.obey(
-                new BufferedReader(new StringReader(told)),
+                new BufferedReader(new StringReader(reported)),
                 new PrintStream(received, true, StandardCharsets.UTF_8),
                 neighbour);
         return received.toString(StandardCharsets.UTF_8);

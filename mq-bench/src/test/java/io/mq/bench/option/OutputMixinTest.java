@@ -15,12 +15,12 @@ import picocli.CommandLine;
 class OutputMixinTest {
 
     private final Locale locale = Locale.getDefault();
-    private final Map<String, Object> figures = new LinkedHashMap<>();
+    private final Map<String, Object> results = new LinkedHashMap<>();
 
     OutputMixinTest() {
-        figures.put("workload", "produce");
-        figures.put("bytes", 1000L);
-        figures.put("published_per_s", 1234.5678);
+        results.put("workload", "produce");
+        results.put("bytes", 1000L);
+        results.put("published_per_s", 1234.5678);
     }
 
     @AfterEach
@@ -39,7 +39,7 @@ class OutputMixinTest {
 
     @Test
     void aLongNameMakesTheColumnWider() {
-        figures.put("a".repeat(40), 1L);
+        results.put("a".repeat(40), 1L);
 
         assertThat(printed().lines())
                 .hasSize(4)
@@ -57,9 +57,9 @@ class OutputMixinTest {
 
     @Test
     void nestedResultsBecomeObjectsOrDottedNames() {
-        figures.clear();
-        figures.put("ack_ms", Map.of("p50", 0.5));
-        figures.put("count", 3L);
+        results.clear();
+        results.put("ack_ms", Map.of("p50", 0.5));
+        results.put("count", 3L);
 
         assertThat(printed("--json").strip()).isEqualTo("{\"ack_ms\": {\"p50\": 0.500}, \"count\": 3}");
         assertThat(printed("--csv").lines()).containsExactly("ack_ms.p50,count", "0.500,3");
@@ -81,7 +81,7 @@ class OutputMixinTest {
     private String printed(String... options) {
         OutputMixin output = parsed(options);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        output.print(figures, new PrintStream(bytes, true, StandardCharsets.UTF_8));
+        output.print(results, new PrintStream(bytes, true, StandardCharsets.UTF_8));
         return bytes.toString(StandardCharsets.UTF_8);
     }
 

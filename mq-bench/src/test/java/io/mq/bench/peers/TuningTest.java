@@ -53,11 +53,11 @@ class TuningTest {
     void clientProcessGetsTheSameOptions() {
         Tuning tuning = parsed(OPTIONS);
 
-        Tuning told = parsed(tuning.arguments().toArray(String[]::new));
+        Tuning reported = parsed(tuning.arguments().toArray(String[]::new));
 
-        assertThat(told.peers().stream().map(TuningTest::settings))
+        assertThat(reported.peers().stream().map(TuningTest::settings))
                 .isEqualTo(tuning.peers().stream().map(TuningTest::settings).toList());
-        assertThat(told.arguments())
+        assertThat(reported.arguments())
                 .isEqualTo(List.of(
                         "--kafka-producer",
                         "linger.ms=5",

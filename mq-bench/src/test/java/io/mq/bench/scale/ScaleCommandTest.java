@@ -27,7 +27,7 @@ class ScaleCommandTest {
 
     @Test
     void theRatioIsThatOfManyToOne() {
-        assertThat(ScaleCommand.figures(1000, new Medians(80, 100)))
+        assertThat(ScaleCommand.results(1000, new Medians(80, 100)))
                 .containsEntry("count", 1000L)
                 .containsEntry("published_per_s", 80.0)
                 .containsEntry("published_per_s_with_1", 100.0)

@@ -38,7 +38,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     private static final int WAITING_MAX = 100;
     private static final long STOP_SECONDS = 2;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** How long to wait for a change to be committed through Raft. */
     private static final Duration AGREEMENT = Duration.ofSeconds(12);
@@ -79,7 +79,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 .filter(node -> !node.nodeId().equals(self))
                 .toList();
         Map<String, NodeReport> reports = new HashMap<>();
-        NodePoll.of(current.peers, others, new NodeRequest.AskReport(), PATIENCE, NodeReport::decode)
+        NodePoll.of(current.peers, others, new NodeRequest.AskReport(), TIMEOUT, NodeReport::decode)
                 .forEach((node, report) -> reports.put(node.nodeId(), report));
         return reports;
     }
@@ -103,7 +103,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                     .allMatch(NodeInfo::isDraining)) {
                 throw notReady("all other nodes are draining, so no node could lead; resume one of them first");
             }
-            ask(nodeId, new NodeRequest.SetDraining(true), PATIENCE);
+            ask(nodeId, new NodeRequest.SetDraining(true), TIMEOUT);
             return awaitThat(
                             next -> next.presentNode(nodeId)
                                             .filter(NodeInfo::isDraining)
@@ -122,7 +122,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     public CompletableFuture<ClusterDescription> resume(String nodeId) {
         return submit(() -> {
             requirePresent(look(), nodeId);
-            ask(nodeId, new NodeRequest.SetDraining(false), PATIENCE);
+            ask(nodeId, new NodeRequest.SetDraining(false), TIMEOUT);
             return awaitThat(
                             next -> next.presentNode(nodeId)
                                     .filter(node -> !node.isDraining())
@@ -152,7 +152,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                     "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
             for (String replica : new TreeSet<>(replicas.values())) {
                 // Best effort. A node that misses this notification detects its removal by polling.
-                var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), PATIENCE);
+                var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), TIMEOUT);
             }
             return after.description();
         });
@@ -268,7 +268,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         NodeInfo self = current.self.get();
         List<NodeInfo> present = current.peers.present();
         Map<NodeInfo, NodeState> states =
-                NodePoll.of(current.peers, present, new NodeRequest.AskState(), PATIENCE, NodeState::decode);
+                NodePoll.of(current.peers, present, new NodeRequest.AskState(), TIMEOUT, NodeState::decode);
         return new ObservedCluster(self, present, states);
     }
 

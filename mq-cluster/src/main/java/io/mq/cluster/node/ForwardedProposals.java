@@ -53,20 +53,20 @@ final class ForwardedProposals implements Closeable {
      * @param answer called once with the {@linkplain ProposalOutcome#encoded encoded outcome}
      */
     void take(byte[] bytes, Consumer<byte[]> answer) {
-        Consumer<ProposalOutcome> told = outcome -> answer.accept(outcome.encoded());
+        Consumer<ProposalOutcome> reported = outcome -> answer.accept(outcome.encoded());
         try {
             ForwardedProposal proposal = ForwardedProposal.decode(bytes);
             ExecutorService shard = appending.get(proposal.shard());
             if (shard == null) {
-                told.accept(ProposalOutcome.ENDED);
+                reported.accept(ProposalOutcome.ENDED);
             } else {
-                shard.execute(() -> append(proposal, told));
+                shard.execute(() -> append(proposal, reported));
             }
         } catch (RejectedExecutionException e) {
-            told.accept(ProposalOutcome.BUSY);
+            reported.accept(ProposalOutcome.BUSY);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "Cannot decode a proposal from another node; upgrade the older node", e);
-            told.accept(ProposalOutcome.ENDED);
+            reported.accept(ProposalOutcome.ENDED);
         }
     }
 

@@ -29,7 +29,7 @@ final class LeaderCoordinator {
 
     private static final Logger LOG = System.getLogger(LeaderCoordinator.class.getName());
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** The delay before a leadership transfer that has not happened is requested again. */
     private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
@@ -154,7 +154,7 @@ final class LeaderCoordinator {
         past.stoodTerm = term;
         past.stoodNanos = now;
         Map<NodeInfo, LogEnd> ends = new HashMap<>();
-        NodePoll.of(peers, voters, new NodeRequest.AskState(), PATIENCE, NodeState::decode)
+        NodePoll.of(peers, voters, new NodeRequest.AskState(), TIMEOUT, NodeState::decode)
                 .forEach((node, state) -> state.shard(shard).ifPresent(replica -> ends.put(node, replica.end())));
         ends.entrySet().stream()
                 .max(Map.Entry.<NodeInfo, LogEnd>comparingByValue()
@@ -168,7 +168,7 @@ final class LeaderCoordinator {
                             formerLeader,
                             shard,
                             best.nodeId());
-                    ask(peers, best, new NodeRequest.StartElection(shard, formerLeader), PATIENCE);
+                    ask(peers, best, new NodeRequest.StartElection(shard, formerLeader), TIMEOUT);
                 });
     }
 

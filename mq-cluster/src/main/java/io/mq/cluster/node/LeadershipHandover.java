@@ -21,7 +21,7 @@ final class LeadershipHandover {
 
     private static final Logger LOG = System.getLogger(LeadershipHandover.class.getName());
 
-    private static final long PATIENCE_SECONDS = 3;
+    private static final long TIMEOUT_SECONDS = 3;
 
     private LeadershipHandover() {}
 
@@ -37,7 +37,7 @@ final class LeadershipHandover {
         List<CompletableFuture<Void>> handovers = new ArrayList<>();
         for (ShardComponents components : shardComponents) {
             handovers.add(start(components, fit, all)
-                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .handle((done, failure) -> {
                         if (failure != null) {
                             LOG.log(

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 final class RemovalDetector {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Peers peers;
     private final LongSupplier nanoClock;
@@ -44,8 +44,8 @@ final class RemovalDetector {
         byte[] question = new NodeRequest.AskState().encoded();
         for (NodeInfo member : members) {
             if (!member.nodeId().equals(self.nodeId())) {
-                var unused = peers.ask(member.nodeId(), question, PATIENCE)
-                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                var unused = peers.ask(member.nodeId(), question, TIMEOUT)
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .thenAccept(answer -> {
                             if (saysRemoved(answer, self.peerId(), unheard)) {
                                 isRemoved = true;

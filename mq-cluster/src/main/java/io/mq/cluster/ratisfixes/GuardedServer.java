@@ -91,7 +91,7 @@ public final class GuardedServer {
         AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
                 ? owner.largeContents().keep(sent)
                 : sent;
-        return replica instanceof Payloads.StoragePolicy keeper && keeper.isKeepingPayloads()
+        return replica instanceof Payloads.StoragePolicy policy && policy.isKeepingPayloads()
                 ? Payloads.separated(rest)
                 : rest;
     }

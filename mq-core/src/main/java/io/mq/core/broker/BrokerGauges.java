@@ -39,7 +39,7 @@ final class BrokerGauges implements Gauges {
     private static final Logger LOG = System.getLogger(BrokerGauges.class.getName());
 
     /** The timeout for describing the cluster. It is longer than the timeout for a single unresponsive node. */
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 2;
 
     private final Shards shards;
     private final Topics topics;
@@ -188,7 +188,7 @@ final class BrokerGauges implements Gauges {
     @Override
     public Gathered gather() {
         CompletableFuture<ClusterDescription> described =
-                cluster.describe().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                cluster.describe().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         Map<String, NodeReport> reports =
                 membership.map(NodeMembership::reportsOfOthers).orElse(Map.of());
         return described

@@ -41,12 +41,12 @@ public final class SliceDecryptor {
     public LogSlice decrypt(PartitionId partition, SegmentLog log, LogSlice slice, IntFunction<ByteBuffer> buffers)
             throws CorruptFileException {
         int size = 0;
-        boolean isSealed = false;
+        boolean isEncrypted = false;
         for (RecordBatch batch : slice.batches()) {
             size += EncryptedBatch.decryptedSize(batch);
-            isSealed |= batch.isEncrypted();
+            isEncrypted |= batch.isEncrypted();
         }
-        if (!isSealed) {
+        if (!isEncrypted) {
             return slice;
         }
         ByteBuffer bytes = buffers.apply(size);

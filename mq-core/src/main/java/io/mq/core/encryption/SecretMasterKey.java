@@ -36,11 +36,11 @@ final class SecretMasterKey implements MasterKey {
 
     @Override
     public byte[] wrap(byte[] context, byte[] key) {
-        return cipher.seal(context, key);
+        return cipher.encrypt(context, key);
     }
 
     @Override
     public byte[] unwrap(byte[] context, byte[] wrapped) throws GeneralSecurityException {
-        return cipher.open(context, wrapped);
+        return cipher.decrypt(context, wrapped);
     }
 }

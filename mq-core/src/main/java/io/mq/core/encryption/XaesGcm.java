@@ -130,15 +130,15 @@ public final class XaesGcm implements BatchCipher {
                 .doFinal(source, from + NONCE_BYTES, length - NONCE_BYTES, target, at);
     }
 
-    byte[] seal(byte[] context, byte[] content) {
-        byte[] sealed = new byte[content.length + OVERHEAD_BYTES];
-        encrypt(context, content, 0, content.length, sealed, 0);
-        return sealed;
+    byte[] encrypt(byte[] context, byte[] content) {
+        byte[] encrypted = new byte[content.length + OVERHEAD_BYTES];
+        encrypt(context, content, 0, content.length, encrypted, 0);
+        return encrypted;
     }
 
-    byte[] open(byte[] context, byte[] sealed) throws GeneralSecurityException {
-        byte[] content = new byte[Math.max(0, sealed.length - OVERHEAD_BYTES)];
-        decrypt(context, sealed, 0, sealed.length, content, 0);
+    byte[] decrypt(byte[] context, byte[] encrypted) throws GeneralSecurityException {
+        byte[] content = new byte[Math.max(0, encrypted.length - OVERHEAD_BYTES)];
+        decrypt(context, encrypted, 0, encrypted.length, content, 0);
         return content;
     }
 }

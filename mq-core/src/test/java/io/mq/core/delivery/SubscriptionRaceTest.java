@@ -33,7 +33,7 @@ class SubscriptionRaceTest {
     private static final int PING_PONGS = 20_000;
     private static final int CHANGES = 500;
     private static final int SPINS_BEFORE_YIELD = 1_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private record Reader(RecordingSubscriber subscriber, Subscription subscription) {}
 
@@ -176,7 +176,7 @@ class SubscriptionRaceTest {
     }
 
     private static boolean soon(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int spins = 0; !condition.getAsBoolean() && System.nanoTime() < deadline; spins++) {
             spin(spins);
         }

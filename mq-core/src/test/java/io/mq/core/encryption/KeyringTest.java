@@ -47,11 +47,11 @@ class KeyringTest {
     void keyOfATopicIsUnwrappedByWhoeverHasItsMasterKey() throws GeneralSecurityException {
         Keyring first = keyring(HEX);
         TopicKey key = first.create(7, first.masterKeyId().orElseThrow());
-        byte[] sealed = new byte[CONTENT.length + XaesGcm.OVERHEAD_BYTES];
-        first.cipher(key).encrypt(CONTEXT, CONTENT, 0, CONTENT.length, sealed, 0);
+        byte[] encrypted = new byte[CONTENT.length + XaesGcm.OVERHEAD_BYTES];
+        first.cipher(key).encrypt(CONTEXT, CONTENT, 0, CONTENT.length, encrypted, 0);
 
         byte[] opened = new byte[CONTENT.length];
-        keyring(OTHER + "," + HEX).cipher(key).decrypt(CONTEXT, sealed, 0, sealed.length, opened, 0);
+        keyring(OTHER + "," + HEX).cipher(key).decrypt(CONTEXT, encrypted, 0, encrypted.length, opened, 0);
 
         assertThat(opened).isEqualTo(CONTENT);
         assertThatExceptionOfType(BrokerException.class)

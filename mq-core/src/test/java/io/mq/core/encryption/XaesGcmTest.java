@@ -49,33 +49,33 @@ class XaesGcmTest {
         "1, '', ce546ef63c9cc60765923609b33a9a1974e96e52daf2fcf7075e2271",
         "3, c2sp.org/XAES-256-GCM, 986ec1832593df5443a179437fd083bf3fdb41abd740a21f71eb769d"
     })
-    void sealsAsTheSpecificationSays(int keyByte, String context, String sealed) throws GeneralSecurityException {
+    void sealsAsTheSpecificationSays(int keyByte, String context, String encrypted) throws GeneralSecurityException {
         byte[] nonce = "ABCDEFGHIJKLMNOPQRSTUVWX".getBytes(US_ASCII);
         XaesGcm cipher = cipher(keyByte, new Repeated(nonce));
-        byte[] found = cipher.seal(context.getBytes(US_ASCII), "XAES-256-GCM".getBytes(US_ASCII));
+        byte[] found = cipher.encrypt(context.getBytes(US_ASCII), "XAES-256-GCM".getBytes(US_ASCII));
         assertThat(Arrays.copyOf(found, nonce.length)).isEqualTo(nonce);
-        assertThat(HexFormat.of().formatHex(found, nonce.length, found.length)).isEqualTo(sealed);
-        assertThat(cipher.open(context.getBytes(US_ASCII), found)).asString().isEqualTo("XAES-256-GCM");
+        assertThat(HexFormat.of().formatHex(found, nonce.length, found.length)).isEqualTo(encrypted);
+        assertThat(cipher.decrypt(context.getBytes(US_ASCII), found)).asString().isEqualTo("XAES-256-GCM");
     }
 
     @Test
     void nothingThatWasChangedOpens() throws GeneralSecurityException {
         XaesGcm cipher = cipher(1, new SecureRandom());
-        byte[] sealed = cipher.seal(CONTEXT, CONTENT);
-        assertThat(cipher.open(CONTEXT, sealed)).isEqualTo(CONTENT);
-        for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++) {
-            byte[] changed = sealed.clone();
+        byte[] encrypted = cipher.encrypt(CONTEXT, CONTENT);
+        assertThat(cipher.decrypt(CONTEXT, encrypted)).isEqualTo(CONTENT);
+        for (int bit = 0; bit < encrypted.length * Byte.SIZE; bit++) {
+            byte[] changed = encrypted.clone();
             changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             assertDoesNotOpen(cipher, CONTEXT, changed);
         }
-        assertDoesNotOpen(cipher, CONTENT, sealed);
-        assertDoesNotOpen(cipher(2, new SecureRandom()), CONTEXT, sealed);
-        assertDoesNotOpen(cipher, CONTEXT, Arrays.copyOf(sealed, sealed.length - 1));
+        assertDoesNotOpen(cipher, CONTENT, encrypted);
+        assertDoesNotOpen(cipher(2, new SecureRandom()), CONTEXT, encrypted);
+        assertDoesNotOpen(cipher, CONTEXT, Arrays.copyOf(encrypted, encrypted.length - 1));
         assertDoesNotOpen(cipher, CONTEXT, new byte[3]);
     }
 
-    private static void assertDoesNotOpen(XaesGcm cipher, byte[] context, byte[] sealed) {
-        assertThatExceptionOfType(GeneralSecurityException.class).isThrownBy(() -> cipher.open(context, sealed));
+    private static void assertDoesNotOpen(XaesGcm cipher, byte[] context, byte[] encrypted) {
+        assertThatExceptionOfType(GeneralSecurityException.class).isThrownBy(() -> cipher.decrypt(context, encrypted));
     }
 
     @Test
@@ -83,8 +83,8 @@ class XaesGcmTest {
         XaesGcm cipher = cipher(1, new SecureRandom());
         Set<String> nonces = new HashSet<>();
         for (int i = 0; i < 10_000; i++) {
-            byte[] sealed = cipher.seal(CONTEXT, CONTENT);
-            assertThat(nonces.add(HexFormat.of().formatHex(sealed, 0, XaesGcm.NONCE_BYTES)))
+            byte[] encrypted = cipher.encrypt(CONTEXT, CONTENT);
+            assertThat(nonces.add(HexFormat.of().formatHex(encrypted, 0, XaesGcm.NONCE_BYTES)))
                     .as("nonce %d is new", i)
                     .isTrue();
         }

@@ -44,19 +44,19 @@ class SequenceMapTest {
             expected.put(key, sequences);
         } else if (dice < 18) {
             long producerId = anyProducer(random);
-            assertRemoved(key -> key.producerId() == producerId, told -> found.removeProducer(producerId, told));
+            assertRemoved(key -> key.producerId() == producerId, reported -> found.removeProducer(producerId, reported));
         } else {
             int topicId = 1 + random.nextInt(TOPICS);
-            assertRemoved(key -> key.partition().topicId() == topicId, told -> found.removeTopic(topicId, told));
+            assertRemoved(key -> key.partition().topicId() == topicId, reported -> found.removeTopic(topicId, reported));
         }
     }
 
     /** Checks that the removal reports each removed key. */
     private void assertRemoved(
             Predicate<ProducerSequences.Key> goes, Consumer<Consumer<ProducerSequences.Key>> removal) {
-        Set<ProducerSequences.Key> told = new HashSet<>();
-        removal.accept(told::add);
-        assertThat(told).isEqualTo(expected.keySet().stream().filter(goes).collect(Collectors.toSet()));
+        Set<ProducerSequences.Key> reported = new HashSet<>();
+        removal.accept(reported::add);
+        assertThat(reported).isEqualTo(expected.keySet().stream().filter(goes).collect(Collectors.toSet()));
         expected.keySet().removeIf(goes);
     }
 

@@ -353,44 +353,44 @@ class ShardStateTest {
 
     @Test
     void listenerIsToldWhatBecameVisibleAndWhen() {
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         state.setListener(new StateListener() {
             @Override
             public void advanced(PartitionId partition, long end) {
-                told.add("advanced %d to %d".formatted(partition.partition(), end));
+                reported.add("advanced %d to %d".formatted(partition.partition(), end));
             }
 
             @Override
             public void topicChanged(Topic topic) {
-                told.add("changed " + topic.name() + topic.partitions());
+                reported.add("changed " + topic.name() + topic.partitions());
             }
 
             @Override
             public void topicDeleted(Topic topic) {
-                told.add("deleted " + topic.name());
+                reported.add("deleted " + topic.name());
             }
 
             @Override
             public void groupMoved(String group, PartitionId partition, long offset) {
-                told.add("moved " + group + partition.partition() + " to " + offset);
+                reported.add("moved " + group + partition.partition() + " to " + offset);
             }
 
             @Override
             public void startAdvanced(SegmentLog log) {
-                told.add("start " + log.start());
+                reported.add("start " + log.start());
             }
         });
         Topic topic = create("a");
         create("a");
         fixture.apply(append(topic.partition(1), "x"));
         fixture.apply(append(topic.partition(1), "y"));
-        assertThat(told).containsExactly("changed a2");
+        assertThat(reported).containsExactly("changed a2");
         state.reveal();
         fixture.applyAndReveal(new AlterTopicCommand(topic.id(), 3, TopicConfig.DEFAULTS));
         fixture.applyAndReveal(new AdvanceLogStartCommand(topic.partition(1), 1));
         fixture.apply(new SeekCommand("g", NOW, List.of(new Target(topic.partition(1), 1))));
         fixture.applyAndReveal(new DeleteTopicCommand(topic.id()));
-        assertThat(told)
+        assertThat(reported)
                 .containsExactly(
                         "changed a2", "advanced 1 to 2", "changed a3", "start 1", "moved g1 to 1", "deleted a");
     }

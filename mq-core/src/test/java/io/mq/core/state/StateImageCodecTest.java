@@ -152,11 +152,11 @@ class StateImageCodecTest {
         StateImage raised = old.with(FeatureLevel.NUMBERS, Map.of("feature_level", 2L));
         assertThat(encoded(raised)[3]).isEqualTo((byte) 3);
         assertThat(decoded(encoded(raised))).isEqualTo(raised);
-        StateImage sealed = raised.with(TopicKeys.KEYS, Map.of(9L, new TopicKey(1, 9, 7, new byte[] {1, 2})));
-        assertThat(encoded(sealed)[3]).isEqualTo((byte) 4);
-        assertThat(decoded(encoded(sealed))).isEqualTo(sealed);
+        StateImage encrypted = raised.with(TopicKeys.KEYS, Map.of(9L, new TopicKey(1, 9, 7, new byte[] {1, 2})));
+        assertThat(encoded(encrypted)[3]).isEqualTo((byte) 4);
+        assertThat(decoded(encoded(encrypted))).isEqualTo(encrypted);
         StateImage assigned =
-                sealed.with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
+                encrypted.with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
         assertThat(encoded(assigned)[3]).isEqualTo((byte) 5);
         assertThat(decoded(encoded(assigned))).isEqualTo(assigned);
         StateImage placed = assigned.with(

@@ -30,7 +30,7 @@ final class CoordinatorLink {
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
 
     /** The timeout of a rejoin, long enough for several elections. After that, the client should try another node. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final long RETRY_MILLIS_MIN = 50;
 
@@ -166,7 +166,7 @@ final class CoordinatorLink {
             return;
         }
         if (call.isTaken) {
-            patienceEndNanos = System.nanoTime() + PATIENCE.toNanos();
+            patienceEndNanos = System.nanoTime() + TIMEOUT.toNanos();
             retryMillis = RETRY_MILLIS_MIN;
         }
         call.requests.onCompleted();

@@ -67,7 +67,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
         private volatile long position;
 
         /** The last position that the current coordinator knows. */
-        private long told;
+        private long reported;
 
         private boolean isConfirmed;
         private boolean isRevoked;
@@ -175,7 +175,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
             partition = start(key, assigned);
         }
         partition.isConfirmed = true;
-        partition.told = assigned.getOffset();
+        partition.reported = assigned.getOffset();
         reportProgress(partition);
     }
 
@@ -242,9 +242,9 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     }
 
     private void reportProgress(Held partition) {
-        if (partition.position > partition.told) {
+        if (partition.position > partition.reported) {
             Position position = partition.toProto();
-            partition.told = position.getOffset();
+            partition.reported = position.getOffset();
             coordinator.send(ConsumeRequest.newBuilder().setProgress(position).build());
         }
     }

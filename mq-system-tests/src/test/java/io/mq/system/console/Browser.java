@@ -23,7 +23,7 @@ import org.openqa.selenium.logging.LogType;
 /** Operates the console by keyboard only. It finds controls by name and reaches them with the Tab key. */
 final class Browser implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path PICTURES = Path.of("target", "console");
 
     private final ChromeDriver driver = Chromium.start();
@@ -44,7 +44,7 @@ final class Browser implements AutoCloseable {
 
     /** Retries an assertion. It also ignores the exceptions that Selenium throws while a page reloads. */
     static void eventually(ThrowingRunnable assertion) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))

@@ -12,14 +12,14 @@ public enum Measure {
     private final String unit;
 
     @SuppressWarnings("ImmutableEnumChecker") // The lists come from List.of.
-    private final List<String> figures;
+    private final List<String> results;
 
     private final int main;
     private final String format;
 
-    Measure(String unit, List<String> figures, int main, String format) {
+    Measure(String unit, List<String> results, int main, String format) {
         this.unit = unit;
-        this.figures = figures;
+        this.results = results;
         this.main = main;
         this.format = format;
     }
@@ -30,7 +30,7 @@ public enum Measure {
 
     /** Returns the names of the statistics, such as p99. A measure with only one statistic uses an empty name. */
     public List<String> figures() {
-        return figures;
+        return results;
     }
 
     /** Returns the index of the primary statistic, which is used when only one value can be shown. */

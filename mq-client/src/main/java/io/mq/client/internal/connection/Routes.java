@@ -77,7 +77,7 @@ public final class Routes {
 
     private void begin(Route route, int shard) {
         if (latest != null) {
-            tell(route, shard);
+            notifyListener(route, shard);
         } else if (isKnown) {
             route.known();
         }
@@ -96,16 +96,16 @@ public final class Routes {
     void learn(Leader leader) {
         latest = leader;
         for (int shard = 0; shard < all.size(); shard++) {
-            tell(all.get(shard), shard);
+            notifyListener(all.get(shard), shard);
         }
-        coordinators.forEach((name, route) -> tell(route, coordinatorShardOf(name)));
+        coordinators.forEach((name, route) -> notifyListener(route, coordinatorShardOf(name)));
     }
 
     /**
      * Updates the route with its shard's leader. Uses the leader of shard 0 if the latest update does not list the
      * shard.
      */
-    private void tell(Route route, int shard) {
+    private void notifyListener(Route route, int shard) {
         boolean isToldOf = shard > 0 && shard <= latest.getOthersCount();
         String nodeId = isToldOf ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
         String address = isToldOf ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();

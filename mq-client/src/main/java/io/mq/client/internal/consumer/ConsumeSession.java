@@ -265,7 +265,7 @@ public final class ConsumeSession
     private void tellProgress() {
         if (stream.isOpen()) {
             untold.forEach(name ->
-                    assignments.reading(name).map(AssignedPartition::toPosition).ifPresent(stream.present()::tell));
+                    assignments.reading(name).map(AssignedPartition::toPosition).ifPresent(stream.present()::sendProgress));
         }
         untold.clear();
     }

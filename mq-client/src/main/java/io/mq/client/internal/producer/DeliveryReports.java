@@ -60,11 +60,11 @@ final class DeliveryReports {
     }
 
     /** Completes {@code told} once the callbacks of these batches, and of all batches reported earlier, have run. */
-    void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> told) {
+    void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);
         Runnable one = () -> {
             if (left.decrementAndGet() == 0) {
-                told.complete(null);
+                reported.complete(null);
             }
         };
         unresolved.forEach(batch -> batch.onEnd(one));

@@ -61,7 +61,7 @@ public final class ScheduledSends {
                 Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
         // Derive the future from the call's future, so that a callback can wait for it without deadlocking.
         CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
-        CompletableFuture<Void> told = call.handle((answer, failure) -> {
+        CompletableFuture<Void> reported = call.handle((answer, failure) -> {
             onAnswer.run();
             if (failure == null) {
                 outcome.complete(toScheduled(answer));
@@ -70,8 +70,8 @@ public final class ScheduledSends {
             }
             return null;
         });
-        unanswered.add(told);
-        CompletableFuture<Void> unused = told.thenRun(() -> unanswered.remove(told));
+        unanswered.add(reported);
+        CompletableFuture<Void> unused = reported.thenRun(() -> unanswered.remove(reported));
         return outcome;
     }
 

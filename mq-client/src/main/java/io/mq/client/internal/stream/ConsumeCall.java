@@ -84,7 +84,7 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
         call.sendMessage(ConsumeRequest.newBuilder().setRead(from).build());
     }
 
-    public void tell(Position progress) {
+    public void sendProgress(Position progress) {
         call.sendMessage(ConsumeRequest.newBuilder().setProgress(progress).build());
     }
 

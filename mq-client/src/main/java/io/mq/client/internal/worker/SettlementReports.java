@@ -41,11 +41,11 @@ final class SettlementReports {
         if (!untold.isEmpty()) {
             List<Report> reports = untold;
             untold = new ArrayList<>();
-            executor.execute(() -> tell(reports));
+            executor.execute(() -> report(reports));
         }
     }
 
-    private void tell(List<Report> reports) {
+    private void report(List<Report> reports) {
         telling = Thread.currentThread();
         for (Report report : reports) {
             try {

@@ -145,7 +145,7 @@ final class Settler {
                 passing = failure;
                 repeat(frame, i);
             } else {
-                tell(frame, i, result, failure);
+                complete(frame, i, result, failure);
             }
         }
         if (passing == null) {
@@ -161,7 +161,7 @@ final class Settler {
                 });
     }
 
-    private void tell(Frame frame, int index, SettleResult result, MqException failure) {
+    private void complete(Frame frame, int index, SettleResult result, MqException failure) {
         Lease lease = frame.leases.get(index);
         if (!frame.isRenewal(index)) {
             owner.settled(lease, failure == null ? ProtoEnums.deliveryState(result.getState()) : null, failure);

@@ -4,17 +4,17 @@ import io.mq.core.delivery.DeliveryListener;
 import io.mq.core.message.Topic;
 
 /** Updates the per-topic delivery counters and forwards each event to the next listener. */
-public record CountingListener(TrafficCounters figures, DeliveryListener next) implements DeliveryListener {
+public record CountingListener(TrafficCounters counters, DeliveryListener next) implements DeliveryListener {
 
     @Override
     public void delivered(Topic topic, int messages, long bytes, long delayMillis) {
-        figures.of(topic).delivered(messages, bytes);
+        counters.of(topic).delivered(messages, bytes);
         next.delivered(topic, messages, bytes, delayMillis);
     }
 
     @Override
     public void passedOver(Topic topic, long messages) {
-        figures.of(topic).passedOver(messages);
+        counters.of(topic).passedOver(messages);
         next.passedOver(topic, messages);
     }
 }

@@ -88,7 +88,7 @@ final class ProducerOpener {
                 .submit(new OpenProducerCommand(attempt.producerId, attempt.topic.id(), attempt.now, attempt.after));
         return attempt.topic.shards() == 1 || attempt.told.isEmpty()
                 ? opened
-                : opened.thenCompose(life -> propagate(attempt, life))
+                : opened.thenCompose(producer -> propagate(attempt, producer))
                         .exceptionallyCompose(failure -> reopen(attempt, Failures.cause(failure), left));
     }
 

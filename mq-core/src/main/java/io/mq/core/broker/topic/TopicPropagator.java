@@ -56,8 +56,8 @@ public final class TopicPropagator {
                 .whenComplete((deleted, failure) -> shard.data().checkpointer().want());
     }
 
-    private static CompletableFuture<Void> all(List<CompletableFuture<Topic>> told) {
-        return CompletableFuture.allOf(told.toArray(CompletableFuture[]::new));
+    private static CompletableFuture<Void> all(List<CompletableFuture<Topic>> reported) {
+        return CompletableFuture.allOf(reported.toArray(CompletableFuture[]::new));
     }
 
     /** Applies missed topic changes to the shards that this node leads. Must be called periodically. */
@@ -101,8 +101,8 @@ public final class TopicPropagator {
                 || !known.get().config().equals(topic.config());
     }
 
-    private static void log(Topic topic, Shard shard, CompletableFuture<Topic> told) {
-        var unused = told.whenComplete((done, failure) -> {
+    private static void log(Topic topic, Shard shard, CompletableFuture<Topic> reported) {
+        var unused = reported.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.log(
                         Level.DEBUG,

@@ -89,7 +89,7 @@ public final class Topics {
         return levels.raiseIfNew()
                 .thenCompose(raised -> journal.submit(
                         new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count())))
-                .thenCompose(created -> propagator.put(created.topic()).thenApply(told -> created));
+                .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
     }
 
     /** Returns a topic's dead-letter topic, and creates it with one partition if it does not exist. */
@@ -117,7 +117,7 @@ public final class Topics {
                 .filter(present -> present.mirroring(origin).equals(present))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> journal.submit(new MirrorTopicCommand(origin.id(), clock.millis()))
-                        .thenCompose(mirror -> propagator.put(mirror).thenApply(told -> mirror)));
+                        .thenCompose(mirror -> propagator.put(mirror).thenApply(reported -> mirror)));
     }
 
     /**
@@ -135,7 +135,7 @@ public final class Topics {
             requireRoomFor(0, partitions, partitions - topic.partitions());
         }
         return journal.submit(new AlterTopicCommand(topic.id(), partitions, change))
-                .thenCompose(altered -> propagator.put(altered).thenApply(told -> altered));
+                .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
     }
 
     /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */
@@ -152,7 +152,7 @@ public final class Topics {
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
                 // Ignore failures here. The catalog has the deletion, and shards that miss it are repaired later.
-                .thenCompose(deleted -> propagator.delete(deleted).handle((told, failure) -> deleted));
+                .thenCompose(deleted -> propagator.delete(deleted).handle((reported, failure) -> deleted));
     }
 
     /** Returns all topics, sorted by name. */
@@ -173,8 +173,8 @@ public final class Topics {
             int partition = i;
             log.ifPresent(
                     l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
-            for (DelayIndex timetable : state.delayIndexes(topic, partition)) {
-                scheduled += timetable.waiting();
+            for (DelayIndex delayIndex : state.delayIndexes(topic, partition)) {
+                scheduled += delayIndex.waiting();
             }
         }
 

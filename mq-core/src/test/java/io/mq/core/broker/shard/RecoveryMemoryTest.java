@@ -63,7 +63,7 @@ class RecoveryMemoryTest {
             disk, Thread::new, Runnable::run, System::nanoTime, new Random(1), new Keyring(List.of(), new Random(1)));
     private Topic topic;
 
-    private void settleAll(SettlementAction verb, boolean isCheckpointed) throws IOException {
+    private void settleAll(SettlementAction action, boolean isCheckpointed) throws IOException {
         try (ShardData shard = open(Long.MAX_VALUE)) {
             topic = submit(shard, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH))
                     .topic();
@@ -86,7 +86,7 @@ class RecoveryMemoryTest {
                                 RetryPolicy.DEFAULTS,
                                 LongStream.range(0, MESSAGES)
                                         .mapToObj(offset -> new MessageSettlement(
-                                                offset, 1, verb, Optional.empty(), "x".repeat(200)))
+                                                offset, 1, action, Optional.empty(), "x".repeat(200)))
                                         .toList()));
             }
             if (isCheckpointed) {
