@@ -61,7 +61,10 @@ class FullSocketTest {
 
     @Test
     void expiredCallDiscardsItsResponse() throws IOException {
-        call("Fetch", Map.of("grpc-timeout", "2S"), FetchRequest.newBuilder().setTopic("t").build());
+        call(
+                "Fetch",
+                Map.of("grpc-timeout", "2S"),
+                FetchRequest.newBuilder().setTopic("t").build());
 
         awaitClosedStream();
     }
@@ -72,7 +75,8 @@ class FullSocketTest {
         MemoryAccount requests = server.broker().memory().account(Share.GRPC_REQUESTS);
         requests.charge(requests.limit());
 
-        client.data(1, ByteBuffer.allocate(60_000).put((byte) 0).putInt(LARGE_BYTES).array());
+        client.data(
+                1, ByteBuffer.allocate(60_000).put((byte) 0).putInt(LARGE_BYTES).array());
         await().until(() -> requests.refusals() == 1);
         requests.release(requests.limit());
 

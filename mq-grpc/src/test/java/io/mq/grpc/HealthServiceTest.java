@@ -122,7 +122,8 @@ class HealthServiceTest {
 
         failTheJournal();
 
-        await().untilAsserted(() -> assertThat(reported).containsExactly(ServingStatus.SERVING, ServingStatus.NOT_SERVING));
+        await().untilAsserted(
+                        () -> assertThat(reported).containsExactly(ServingStatus.SERVING, ServingStatus.NOT_SERVING));
     }
 
     @Test

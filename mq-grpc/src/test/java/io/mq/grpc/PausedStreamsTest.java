@@ -111,7 +111,8 @@ class PausedStreamsTest {
             await().ignoreExceptions().until(() -> members() == 1);
             requests.charge(requests.limit());
 
-            client.data(1, ByteBuffer.allocate(60_000).put((byte) 0).putInt(100_000).array());
+            client.data(
+                    1, ByteBuffer.allocate(60_000).put((byte) 0).putInt(100_000).array());
 
             await().until(() -> members() == 0);
         }

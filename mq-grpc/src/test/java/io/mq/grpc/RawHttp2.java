@@ -78,7 +78,14 @@ final class RawHttp2 implements Closeable {
     /** Grants flow control windows that exceed the TCP buffers, so that the server can fill the socket. */
     RawHttp2 withLargeWindows() throws IOException {
         int bytes = 1 << 30;
-        send(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).putInt(bytes).array());
+        send(
+                SETTINGS,
+                0,
+                0,
+                ByteBuffer.allocate(6)
+                        .putShort(INITIAL_WINDOW_SIZE)
+                        .putInt(bytes)
+                        .array());
         send(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(bytes).array());
         return this;
     }
@@ -95,7 +102,13 @@ final class RawHttp2 implements Closeable {
     /** Sends a complete request without ending the stream. */
     void request(int stream, Message request) throws IOException {
         byte[] bytes = request.toByteArray();
-        data(stream, ByteBuffer.allocate(5 + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array());
+        data(
+                stream,
+                ByteBuffer.allocate(5 + bytes.length)
+                        .put((byte) 0)
+                        .putInt(bytes.length)
+                        .put(bytes)
+                        .array());
     }
 
     /** Sends request bytes without ending the stream. */

@@ -112,7 +112,10 @@ class JavaExamplesIT {
         Future<?> worker = background.submit(compileNext(".worker(", client, null));
         awaitPrinted("alice: hello", worker);
         QueueAdmin queue = admin.queue("mails", "senders");
-        soon().until(() -> !queue.search(DeliveryState.DEAD, "no address", "").join().items().isEmpty());
+        soon().until(() -> !queue.search(DeliveryState.DEAD, "no address", "")
+                .join()
+                .items()
+                .isEmpty());
 
         compileNext(".redriveAll(", client, null).call();
         awaitPrinted("postmaster: unaddressed", worker);

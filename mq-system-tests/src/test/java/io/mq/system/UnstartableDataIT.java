@@ -38,7 +38,8 @@ class UnstartableDataIT {
                 TestClient client = new TestClient(server.grpcAddress())) {
             String users = rest.get("/api/v1/access/users").body();
             assertThat(JsonParser.parseString(users).getAsJsonObject().getAsJsonArray("users"))
-                    .extracting(user -> user.getAsJsonObject().getAsJsonArray("roles").size())
+                    .extracting(user ->
+                            user.getAsJsonObject().getAsJsonArray("roles").size())
                     .containsExactly(900);
             assertThat(new TestQueue(() -> client, "t", "w").receive(1))
                     .extracting(message -> message.getPayload().toStringUtf8())

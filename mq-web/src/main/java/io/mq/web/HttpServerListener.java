@@ -68,7 +68,8 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
                 (Transport) askListener("getTransport"),
                 broker.memory(),
                 configuration,
-                authenticator::authenticateEarly, new LeaderWait(broker, Router.LEADER_WAIT)::await);
+                authenticator::authenticateEarly,
+                new LeaderWait(broker, Router.LEADER_WAIT)::await);
         probes = new HttpServerProbe[] {
             new MalformedPathProbe(),
             new IgnoredUpgradeProbe(),

@@ -156,7 +156,11 @@ public final class WebFixture implements AutoCloseable {
         // The timeout is long, so that a test decides when a wait ends.
         leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));
         exchanges = ExchangeFilter.putInto(
-                listener.getTransport(), broker.memory(), configuration, authenticator::authenticateEarly, leaderWait::await);
+                listener.getTransport(),
+                broker.memory(),
+                configuration,
+                authenticator::authenticateEarly,
+                leaderWait::await);
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */

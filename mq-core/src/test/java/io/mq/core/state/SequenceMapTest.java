@@ -44,10 +44,12 @@ class SequenceMapTest {
             expected.put(key, sequences);
         } else if (dice < 18) {
             long producerId = anyProducer(random);
-            assertRemoved(key -> key.producerId() == producerId, reported -> found.removeProducer(producerId, reported));
+            assertRemoved(
+                    key -> key.producerId() == producerId, reported -> found.removeProducer(producerId, reported));
         } else {
             int topicId = 1 + random.nextInt(TOPICS);
-            assertRemoved(key -> key.partition().topicId() == topicId, reported -> found.removeTopic(topicId, reported));
+            assertRemoved(
+                    key -> key.partition().topicId() == topicId, reported -> found.removeTopic(topicId, reported));
         }
     }
 

@@ -69,8 +69,7 @@ final class DerbyIntegrity {
             }
             try (ResultSet row = statement.executeQuery(SIZES)) {
                 while (row.next()) {
-                    containers.add(
-                            new Container(files.get(key(row)), row.getInt(4), row.getLong(5) + row.getLong(6)));
+                    containers.add(new Container(files.get(key(row)), row.getInt(4), row.getLong(5) + row.getLong(6)));
                 }
             }
         }

@@ -59,7 +59,8 @@ class DerbyDiskFullTest {
 
     private void fillExcept(int freeBytes) throws IOException {
         free();
-        Files.write(disk.resolve("filler"), new byte[(int) Math.max(0, disk.toFile().getUsableSpace() - freeBytes)]);
+        Files.write(
+                disk.resolve("filler"), new byte[(int) Math.max(0, disk.toFile().getUsableSpace() - freeBytes)]);
     }
 
     private void free() throws IOException {

@@ -111,7 +111,8 @@ final class ClientStreams {
             var unused = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
             // gRPC learns of the reset only through an error. This one flushes, but sends no second RST_STREAM. gRPC
             // would count any other error code against the client's limit on resets.
-            http2.onError(context, true, Http2Exception.streamError(id, Http2Error.CANCEL, "the client is not reading"));
+            http2.onError(
+                    context, true, Http2Exception.streamError(id, Http2Error.CANCEL, "the client is not reading"));
             closeIfReset();
         }
 

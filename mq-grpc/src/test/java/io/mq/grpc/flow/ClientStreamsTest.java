@@ -46,7 +46,10 @@ class ClientStreamsTest {
                 .addStreamTracerFactory(new OpenCalls(memory))
                 .build()
                 .start();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(server.getListenSockets().get(0)).usePlaintext().build();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        server.getListenSockets().get(0))
+                .usePlaintext()
+                .build();
         try {
             var client = MessageQueueServiceGrpc.newBlockingStub(channel);
 

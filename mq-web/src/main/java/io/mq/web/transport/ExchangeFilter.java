@@ -89,7 +89,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
     private Filter fileCache;
 
-    private ExchangeFilter(Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
+    private ExchangeFilter(
+            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
         this.transport = transport;
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
         this.connections = new Connections(memory.limits().heapBytes());

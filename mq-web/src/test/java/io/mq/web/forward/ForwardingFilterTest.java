@@ -11,19 +11,50 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ForwardingFilterTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "/node", "node/", "health", "endpoints", "overview", "history", "events", "access/me", "cluster", "/cluster/nodes/n1/drain"})
+    @ValueSource(
+            strings = {
+                "node",
+                "/node",
+                "node/",
+                "health",
+                "endpoints",
+                "overview",
+                "history",
+                "events",
+                "access/me",
+                "cluster",
+                "/cluster/nodes/n1/drain"
+            })
     void nodeAnswersForItself(String path) {
         assertThat(RestOperations.of(path)).isEqualTo(Operation.LOCAL);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topics", "topics/node", "groups", "topics/messages", "topics/t/shred", "%zz", "", "nodes", "topics/cluster"})
+    @ValueSource(
+            strings = {
+                "topics",
+                "topics/node",
+                "groups",
+                "topics/messages",
+                "topics/t/shred",
+                "%zz",
+                "",
+                "nodes",
+                "topics/cluster"
+            })
     void everythingElseIsTheLeaders(String path) {
         assertThat(RestOperations.of(path)).isEqualTo(Operation.CATALOG);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topics/t/messages", "topics/t/partitions/0/messages/1", "topics/t/tail", "topics/t/scheduled/1", "topics/t/groups/explain/settle"})
+    @ValueSource(
+            strings = {
+                "topics/t/messages",
+                "topics/t/partitions/0/messages/1",
+                "topics/t/tail",
+                "topics/t/scheduled/1",
+                "topics/t/groups/explain/settle"
+            })
     void messageRequestsNeedNoCoordinator(String path) {
         assertThat(RestOperations.of(path)).isEqualTo(Operation.MESSAGES);
     }

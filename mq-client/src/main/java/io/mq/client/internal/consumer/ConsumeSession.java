@@ -264,8 +264,10 @@ public final class ConsumeSession
 
     private void tellProgress() {
         if (stream.isOpen()) {
-            untold.forEach(name ->
-                    assignments.reading(name).map(AssignedPartition::toPosition).ifPresent(stream.present()::sendProgress));
+            untold.forEach(name -> assignments
+                    .reading(name)
+                    .map(AssignedPartition::toPosition)
+                    .ifPresent(stream.present()::sendProgress));
         }
         untold.clear();
     }
