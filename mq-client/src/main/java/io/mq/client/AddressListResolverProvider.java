@@ -40,7 +40,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
     static String target(List<ServerAddress> addresses) {
         String path = addresses.stream().map(ServerAddress::toString).collect(Collectors.joining(",", "/", ""));
         try {
-            // This constructor escapes the brackets around IPv6 addresses.
+            // The multi-argument URI constructor escapes the brackets around IPv6 addresses.
             return new URI(SCHEME, "", path, null).toString();
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("cannot build a URI from these addresses: " + addresses, e);

@@ -142,8 +142,8 @@ public final class Admin {
 
     /**
      * Like {@link #alterGroup(String, GroupSettings)}, but also adds topics to the group. The group starts at the
-     * oldest message of each added topic. A topic with {@link TopicSettings#keepUnsettled} retains messages for the
-     * group from now on, even before a worker connects.
+     * oldest message of each added topic. If an added topic has {@link TopicSettings#keepUnsettled} set, it retains
+     * messages for the group from now on, even before a worker connects.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings, List<String> topics) {
         AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
@@ -207,8 +207,8 @@ public final class Admin {
     /**
      * Moves a group's committed offsets forward or backward. The change is atomic for all partitions in the same shard.
      *
-     * @param partition the partition to move, or empty for all partitions. A seek to an offset requires a partition if
-     *     the topic has more than one.
+     * @param partition the partition to move, or empty for all partitions. If the topic has several partitions, a seek
+     *     to an offset must name one of them.
      * @param dryRun if true, returns the result without changing anything
      */
     public CompletableFuture<List<Sought>> seek(

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Consecutive messages from one stored batch, as returned by {@link Consumer#pollBatches}. Message objects are created
- * only during iteration, and {@link #encoded} gives access to the bytes without creating any.
+ * only during iteration, and {@link #encoded} gives access to the bytes without creating message objects.
  *
  * <p>A batch from another client library may contain malformed records. The iterator skips them, but {@link #encoded}
  * and {@link #count} include them.

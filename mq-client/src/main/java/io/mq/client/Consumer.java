@@ -50,8 +50,8 @@ import java.util.stream.Collectors;
  * the messages of the last poll.
  *
  * <p><b>Threads.</b> Only one thread may poll at a time. All other methods are thread-safe. The connection stays alive
- * between polls. A consumer that stops polling delays the handover of its revoked partitions, until the server times
- * out and reassigns them.
+ * between polls. If the application stops polling, revoked partitions do not move to their next owner until the
+ * server's release timeout expires.
  *
  * <p><b>Failure.</b> The consumer reconnects indefinitely. After a fatal error, for example when another consumer takes
  * over its id, the consumer stops, and polls, commits and seeks throw an {@link MqException} with the cause.
@@ -145,7 +145,8 @@ public final class Consumer implements AutoCloseable {
         while (true) {
             handleEvents();
             takeUpTo(config.pollMessagesMax(), batches);
-            // Renew credit even if nothing is returned, because skipped duplicate batches also used credit.
+            // Renew credit even if there is nothing to return. Batches that were skipped as duplicates have also used
+            // credit.
             session.renewCredit();
             if (!batches.isEmpty()) {
                 return batches;
@@ -214,8 +215,8 @@ public final class Consumer implements AutoCloseable {
     // ---- commits
 
     /**
-     * Commits all messages that polls have returned so far or, with a listener, all messages that the listener has
-     * finished.
+     * Commits all messages that polls have returned so far. If the consumer has a listener, commits all messages that
+     * the listener has finished.
      *
      * @return a future that fails with an {@link MqException} if any partition could not be committed
      * @throws IllegalStateException if the consumer has no group

@@ -18,7 +18,8 @@ public final class GroupSettings {
     public static final GroupSettings NONE = new GroupSettings(io.mq.proto.GroupSettings.getDefaultInstance());
 
     /**
-     * Settings that create a queue group, or convert a log group that has no members. The conversion cannot be undone.
+     * Settings that select a queue group. They also convert an existing log group to a queue group, if it has no
+     * members. The conversion cannot be undone.
      */
     public static final GroupSettings QUEUE = NONE.withAckMode(AckMode.QUEUE);
 
@@ -77,8 +78,8 @@ public final class GroupSettings {
     }
 
     /**
-     * Sets the initial retry delay for a nack that specifies no delay. It doubles with each further nack. Default: 1
-     * second.
+     * Sets the initial retry delay for a nack that specifies no delay. The delay doubles with each further nack.
+     * Default: 1 second.
      */
     public GroupSettings withBackoff(Duration backoff) {
         return new GroupSettings(proto.toBuilder().setBackoff(Times.toProto(backoff)));

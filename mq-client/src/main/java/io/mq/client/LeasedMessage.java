@@ -41,7 +41,10 @@ public final class LeasedMessage extends MessageContent {
         return Times.of(proto.getTimestamp());
     }
 
-    /** Returns the number of this delivery attempt, starting at 1. Deliveries that were released are not counted. */
+    /**
+     * Returns the number of this delivery attempt, starting at 1. A delivery does not count as an attempt if the worker
+     * released the message.
+     */
     public int attempt() {
         return proto.getDeliveryAttempt();
     }

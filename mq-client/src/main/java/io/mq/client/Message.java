@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A message to publish with a {@link Producer}, which determines the topic.
+ * A message to publish with a {@link Producer}. The message names no topic, because each producer has a fixed topic.
  *
  * <p>A message is immutable and can be sent any number of times; the {@code with} methods return modified copies. The
  * payload and key are not copied until {@link Producer#send} is called. Do not modify their arrays or buffers until

@@ -44,14 +44,14 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p><b>Threads.</b> Thread-safe. One event loop thread handles all network I/O and timers. Callbacks and listeners run
- * on other threads, which are created on demand. They may block, and then delay only their own producer, consumer or
- * worker. All of the client's threads are daemon threads.
+ * on other threads, which are created on demand. A callback or listener may block. Blocking delays only the producer,
+ * consumer or worker that it belongs to. All of the client's threads are daemon threads.
  */
 public final class MqClient implements AutoCloseable {
 
     /**
-     * The time after which the client tries the next server. It is short enough to try several servers within the
-     * default deadline.
+     * How long the client tries to connect to one server before it tries the next. The timeout is short enough to try
+     * several servers within the default deadline.
      */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -337,8 +337,8 @@ public final class MqClient implements AutoCloseable {
         }
 
         /**
-         * Allows passwords and tokens to be sent to other machines without TLS, which exposes them to eavesdroppers.
-         * Use this only on a network that provides its own encryption.
+         * Allows passwords and tokens to be sent to other machines without TLS. Eavesdroppers can then read the
+         * passwords and tokens. Use this only on a network that provides its own encryption.
          */
         public Builder allowPlainTextSignIn() {
             isPlainTextAllowed = true;
@@ -369,11 +369,11 @@ public final class MqClient implements AutoCloseable {
 
         /**
          * Sets the executor that runs callbacks and message listeners, and completes futures. By default, the client
-         * uses its own threads, with a separate limit for each producer and consumer.
+         * uses its own threads, with a separate thread limit for each producer and consumer.
          *
-         * <p>All producers and consumers share a supplied executor, so it needs a thread for each callback that may
-         * block. With {@code Runnable::run}, callbacks run on the client's event loop. That avoids a thread switch, but
-         * the callbacks must never block.
+         * <p>All producers and consumers share a supplied executor, so the executor needs a thread for each callback
+         * that may block. With {@code Runnable::run}, callbacks run on the client's event loop. That avoids a thread
+         * switch, but the callbacks must never block.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;

@@ -27,7 +27,7 @@ public final class MqException extends RuntimeException {
     /** The consumer no longer owns the partition. Its uncommitted messages will be redelivered. */
     public static final String PARTITION_LOST = "PARTITION_LOST";
 
-    /** The reason of an error that has no specific reason, such as a connection failure. */
+    /** The value of {@code reason()} when no specific reason applies, for example after a connection failure. */
     public static final String NONE = "";
 
     private final Status.Code code;

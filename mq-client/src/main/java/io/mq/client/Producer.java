@@ -40,7 +40,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p><b>Failure.</b> A message that cannot be stored fails with an {@link MqException}. An invalid message does not
  * fail the other messages in its batch: the producer splits a rejected batch in halves and resends them until it has
- * isolated that message. If {@link MqException#isOutcomeUnknown} is true, a failed message may still have been stored.
+ * isolated the invalid message. If {@link MqException#isOutcomeUnknown} is true, a failed message may still have been
+ * stored.
  */
 public final class Producer implements AutoCloseable {
 
@@ -48,8 +49,8 @@ public final class Producer implements AutoCloseable {
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     /**
-     * The bytes charged to the buffer for each scheduled message, which needs its own call. This limits concurrent
-     * calls to a number that can complete within the deadline.
+     * The extra buffer space that each scheduled message is counted as using. Each scheduled message needs its own gRPC
+     * call. This charge keeps the number of concurrent calls low enough for them to complete within the deadline.
      */
     private static final int CALL_OVERHEAD_BYTES = 32 << 10;
 
@@ -247,8 +248,8 @@ public final class Producer implements AutoCloseable {
      * Stops accepting messages, and waits up to {@code atMost} for the pending messages to complete. Messages that are
      * still unacknowledged then fail. Calling this method again is harmless.
      *
-     * <p>If called from one of this producer's callbacks, the method returns immediately, and the pending messages
-     * still have {@code atMost} to complete.
+     * <p>If called from one of this producer's callbacks, the method returns immediately. The pending messages then
+     * complete in the background, within the same time limit.
      */
     public void close(Duration atMost) {
         isClosed = true;
@@ -258,7 +259,8 @@ public final class Producer implements AutoCloseable {
         }
         budget.close();
         if (pipelines.isInCallback()) {
-            // Do not block, because the flush would wait for the callback that is calling this method.
+            // One of the producer's callbacks is calling this method. A flush waits for that callback, so blocking on
+            // the flush here would deadlock.
             var unused = allCompleted()
                     .orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS)
                     .whenComplete((done, timeout) -> shutDown(closed));

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param framesInFlightMax the maximum number of batches in flight per partition, from 1 to 16
  * @param bufferBytesMax the maximum total size of all unacknowledged messages
  * @param blockMax how long a send may block while the buffer is full; zero to fail immediately
- * @param deliveryTimeout how long after its send an unacknowledged message fails
+ * @param deliveryTimeout how long a message may stay unacknowledged after {@code send} before it fails
  * @param idempotent whether the server deduplicates retries. If false, a reconnect may store messages twice, and a
  *     retry may reorder them.
  * @param producerId a non-zero id for an idempotent producer; empty for a random id. A new producer with the same id

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * Inspects and manages the messages of one queue group in one topic. Obtain an instance from {@link Admin#queue}.
  * Futures complete in the same way as those of {@link Admin}.
  *
- * <p>A {@code selection} argument must name 1 to 1,000 messages. Selected messages in a state to which the operation
- * does not apply are left unchanged.
+ * <p>A {@code selection} argument must name 1 to 1,000 messages. Each operation applies only to certain states, and
+ * leaves selected messages in other states unchanged.
  *
  * <p>Thread-safe.
  */

@@ -8,8 +8,8 @@ import java.time.Duration;
  * messages that are currently in each {@link DeliveryState}. The counts {@code acknowledged}, {@code filtered},
  * {@code expired} and {@code removed} are totals since the group was created.
  *
- * @param ready the number of messages that wait for delivery. Beyond the first 1,000 per partition, this includes
- *     messages that will turn out to be filtered, expired or blocked.
+ * @param ready the number of messages that wait for delivery. Only the first 1,000 per partition are counted exactly.
+ *     Later messages count as ready even if they will turn out to be filtered, expired or blocked.
  * @param oldestAge the age of the oldest message that is neither done nor dead
  * @param stateBytes the heap that the group's state uses on each node, in bytes
  * @param redrive the progress of the current or last redrive

@@ -1,8 +1,8 @@
 package io.mq.client;
 
 /**
- * Processes the messages of a {@link QueueWorker}. Returning normally acknowledges a message, and throwing an exception
- * settles it in another way.
+ * Processes the messages of a {@link QueueWorker}. Returning normally acknowledges a message. Throwing an exception
+ * nacks, rejects, parks or releases the message.
  */
 @FunctionalInterface
 public interface QueueListener {

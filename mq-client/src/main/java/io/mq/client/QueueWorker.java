@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threads.</b> Thread-safe. The listener runs on the worker's own daemon threads.
  *
  * <p><b>Failure.</b> The worker reconnects indefinitely. Running listeners continue during a disconnect, and their
- * messages are settled after the reconnect. Prefetched messages start only after their leases are renewed. A fatal
- * error, such as the deletion of the topic, stops the worker and fails {@link #ended}.
+ * messages are settled after the reconnect. After a reconnect, a prefetched message is passed to the listener only once
+ * its lease has been renewed. A fatal error, such as the deletion of the topic, stops the worker and fails
+ * {@link #ended}.
  */
 public final class QueueWorker implements AutoCloseable {
 
@@ -61,8 +62,9 @@ public final class QueueWorker implements AutoCloseable {
     }
 
     /**
-     * Releases the messages that have not started, and waits up to {@code atMost} for the running messages to be
-     * finished and settled. Listeners that are still running are then interrupted, and their messages lose an attempt.
+     * Stops the worker. Prefetched messages that have not reached the listener are released. This method waits up to
+     * {@code atMost} for the messages in progress to be finished and settled. Listeners that are still running are then
+     * interrupted, and each of their messages uses up one delivery attempt.
      *
      * <p>If called from one of this worker's listeners, the method returns without waiting. Calling it again is
      * harmless.

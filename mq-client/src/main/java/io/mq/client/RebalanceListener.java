@@ -2,8 +2,8 @@ package io.mq.client;
 
 /**
  * Is notified when a {@link Consumer} gains or loses partitions. The methods run on the polling thread, or on a
- * callback thread if the consumer has a {@link MessageListener}. They never run concurrently with another callback of
- * the same consumer for the same partition.
+ * callback thread if the consumer has a {@link MessageListener}. For any one partition, a consumer runs only one
+ * callback at a time.
  */
 public interface RebalanceListener {
 
@@ -11,8 +11,9 @@ public interface RebalanceListener {
     default void assigned(TopicPartition partition) {}
 
     /**
-     * Called before the partition moves to another consumer. This method can still commit delivered messages with
-     * {@link Consumer#commitSync}. If automatic commits are enabled, the consumer commits after this method returns.
+     * Called before the partition moves to another consumer. The implementation can still commit delivered messages
+     * with {@link Consumer#commitSync}. If automatic commits are enabled, the consumer commits after this method
+     * returns.
      */
     default void revoked(TopicPartition partition) {}
 

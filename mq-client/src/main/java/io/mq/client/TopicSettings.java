@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  *     for no limit
  * @param messageBytesMax the maximum size of a message, counting its key, payload and headers
  * @param validateCompressed whether the server decompresses and validates compressed batches before storing them
- * @param ttl how long after it is appended a message can still be delivered; zero for no expiry
+ * @param ttl how long a message remains deliverable after it is appended; zero for no expiry
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled
  */
 public record TopicSettings(

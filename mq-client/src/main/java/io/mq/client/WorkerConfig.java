@@ -101,8 +101,9 @@ public record WorkerConfig(
         }
 
         /**
-         * Sets the lease duration, from 100 ms to 12 hours. The worker renews leases automatically, so this limits how
-         * long a hung process keeps messages from other workers. Default: the group's setting.
+         * Sets the lease duration, from 100 ms to 12 hours. The worker renews leases automatically, so the duration
+         * does not limit processing time. It limits how long other workers must wait for the messages of a hung
+         * process. Default: the group's setting.
          */
         public Builder lease(Duration time) {
             lease = Optional.of(time);

@@ -203,7 +203,9 @@ class AddressListTest {
         assertThatIllegalArgumentException().isThrownBy(() -> MqClient.forAddresses(List.of(address)));
     }
 
-    /** An application may also use gRPC to call other services. */
+    /**
+     * An application may also use gRPC to call other services, so mq's name resolver must not take over their targets.
+     */
     @Test
     void targetsOfOtherChannelsMeanWhatTheyDidBefore() {
         assertThat(NameResolverRegistry.getDefaultRegistry().getDefaultScheme()).isEqualTo("dns");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Listeners and callbacks may block, even on the client's own futures. */
 class BlockingCallbacksTest extends WithRealBroker {
 
-    /** Exceeds the number of threads of one consumer on any machine. */
+    /** More than the number of listener threads that one consumer has, on any machine. */
     private static final int MANY = 2 * Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private void fill(String topic, int partitions, int messagesEach) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Despite stream failures, every message is delivered in order, and is redelivered only after the application has been
- * notified.
+ * Despite stream failures, every message is delivered in order. A message is redelivered only after the application has
+ * been told that it lost the partition.
  */
 @Timeout(120)
 @Tag("slow")

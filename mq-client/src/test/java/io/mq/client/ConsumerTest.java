@@ -356,7 +356,7 @@ class ConsumerTest {
         Consumer consumer = client.consumer(
                 config().manualCommit().credit(1 << 20, 80).pollMessagesMax(1).build());
         assertThat(poll(consumer, 1)).containsExactly("m0");
-        // The commit response arrives after both batches.
+        // Wait until both batches have arrived. The commit's response follows them on the same stream.
         consumer.commitSync();
         consumer.pause(P0);
         store(1, 0, 5);
@@ -558,7 +558,7 @@ class ConsumerTest {
         consumer.close();
     }
 
-    /** Returns a client whose deadline is long enough to reveal whether a close waits for the deadline. */
+    /** Returns a client with a long deadline, so that a test notices if {@code close} waits until the deadline. */
     private MqClient patientClient() {
         return MqClient.forTarget(broker.address())
                 .deadline(Duration.ofSeconds(30))
@@ -590,8 +590,8 @@ class ConsumerTest {
             });
             busy.join();
             Thread closing = startClosing(consumer);
-            // The consumer receives the message before the producer receives its result, because they share a
-            // connection.
+            // The producer and the consumer share a connection, so the consumer has received the message by the time
+            // this send completes.
             producer.send(Message.of("late").toPartition(1)).get();
             release.complete(null);
             assertEnds(closing);

@@ -98,7 +98,7 @@ class ExamplesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
+    @SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
     void tlsAndSignIn() throws Exception {
         String password = "p4ss";
         SelfSignedCertificate certificate = SelfSignedCertificate.builder()

@@ -45,7 +45,7 @@ final class FakeLeaderService extends AdminServiceImplBase {
         say(next.build());
     }
 
-    /** Announces a heartbeat within the given time, but never sends it. */
+    /** Tells clients to expect a heartbeat within the given time, but never sends one. */
     synchronized void willSpeakWithin(Duration time) {
         say(current.toBuilder().setNextWithin(Times.toProto(time)).build());
     }

@@ -69,7 +69,7 @@ class ProducerTest {
         await().until(() -> broker.framesSeen() >= count);
     }
 
-    /** Without a connection, a call ends before its start returns. */
+    /** Covers the case in which there is no connection, so a gRPC call ends before its {@code start} method returns. */
     @Test
     @Tag("slow")
     void serverThatIsAwayForManyAttemptsIsFoundAgain() throws Exception {
@@ -337,8 +337,8 @@ class ProducerTest {
         send(producer, 1, 1024);
         broker.letGo();
         producer.flush();
-        // Ten bisections, plus resends of the frames after a rejected one, need far fewer frames than there are
-        // messages.
+        // Isolating one of 1,024 messages takes ten splits. Even with the resends after each rejection, that needs far
+        // fewer frames than there are messages.
         assertThat(broker.framesSeen()).isLessThan(100);
         assertThat(broker.stored(0)).isEqualTo(without(numbered(0, 1024), "m700"));
     }
@@ -409,7 +409,7 @@ class ProducerTest {
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 6));
     }
 
-    /** Otherwise the two producers would fence each other forever. */
+    /** If the fenced producer reconnected, the two producers would keep fencing each other forever. */
     @Test
     void producerStopsIfAnotherHasTakenItsId() throws Exception {
         ProducerConfig config = config().producerId(7).build();

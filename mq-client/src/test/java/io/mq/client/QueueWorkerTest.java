@@ -205,7 +205,7 @@ class QueueWorkerTest extends WithRealBroker {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("slow")
-    @SuppressWarnings("try") // The worker only has to run.
+    @SuppressWarnings("try") // The try block never refers to the worker.
     void beginsNothingThatOthersHaveTakenWhileItWasCutOff(boolean finishesMeanwhile) throws IOException {
         publish("k:1", "k:2", "c");
         AtomicReference<LeasedMessage> running = new AtomicReference<>();

@@ -183,7 +183,7 @@ class RouteTest {
         }
     }
 
-    /** The streams of both shards share one connection to that server. */
+    /** One server leads two shards, so the streams of both shards share one connection. */
     @Test
     void serverThatLeadsTwoShardsAndIsGoneIsLeftByBoth() {
         broker.createTopic("spread", 3);

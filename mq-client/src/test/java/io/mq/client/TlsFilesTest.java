@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests mutual TLS configured from PEM files. All certificates are self-signed. */
 @Timeout(60)
 @Tag("slow")
-@SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
+@SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
 class TlsFilesTest {
 
     private static SelfSignedCertificate server;
@@ -129,7 +129,8 @@ class TlsFilesTest {
         TlsFiles files = TlsFiles.read(authorities, chain, key);
         Files.copy(chain(server), authorities, StandardCopyOption.REPLACE_EXISTING);
         Files.copy(chain(known), chain, StandardCopyOption.REPLACE_EXISTING);
-        // Only the certificate has been replaced so far, and it must not be used without its key.
+        // The client's certificate has been replaced, but its key has not. This reload must not pair the new
+        // certificate with the old key.
         files.readAgain();
         Files.copy(key(known), key, StandardCopyOption.REPLACE_EXISTING);
         files.readAgain();

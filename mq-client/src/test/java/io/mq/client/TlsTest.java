@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests TLS connections to a server whose certificate is issued for localhost. */
 @Timeout(60)
 @Tag("slow")
-@SuppressWarnings("deprecation") // The replacement of SelfSignedCertificate needs Bouncy Castle.
+@SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
 class TlsTest {
 
     private static SelfSignedCertificate certificate;

@@ -202,7 +202,8 @@ public final class GrpcServer implements Closeable {
             thread.setDaemon(true);
             return thread;
         });
-        // Otherwise a cancelled heartbeat task would keep a disconnected consumer in memory until the task was due.
+        // Remove cancelled tasks at once. Otherwise a cancelled heartbeat task would keep a disconnected consumer in
+        // memory until the task was due.
         queries.setRemoveOnCancelPolicy(true);
         return queries;
     }
@@ -277,7 +278,8 @@ public final class GrpcServer implements Closeable {
             if (!server.awaitTermination(shutdownGrace.toNanos(), TimeUnit.NANOSECONDS)) {
                 server.shutdownNow().awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             }
-            // A subscription can outlive its connection, and still uses the connection's event loop when it ends.
+            // Wait for the subscriptions before stopping the event loops. A subscription can outlive its connection,
+            // and still uses the connection's event loop when it ends.
             broker.drained().get(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             server.shutdownNow();

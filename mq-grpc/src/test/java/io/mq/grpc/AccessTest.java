@@ -443,7 +443,8 @@ class AccessTest {
         server.queue().withInterceptors(signedIn("admin")).publish(large);
         long start = System.nanoTime();
         tail.await(2);
-        // The first request exceeds the quota by half a second of traffic. The bound allows for inexact timers.
+        // The first message exceeds the quota, which delays the second by half a second. The asserted time is shorter,
+        // to allow for inexact timers.
         assertThat(System.nanoTime() - start).isGreaterThan(200_000_000L);
     }
 

@@ -73,9 +73,9 @@ class ArchitectureTest {
                                     .contains(call.getName())));
 
     /**
-     * A stage without an executor runs on the thread that completes its future, often the journal thread, or on the
-     * common pool. The exempt classes only hand work over to the event loop or wait for memory. The auth interceptor
-     * reads a future that is already complete.
+     * A future's continuation must name its executor. Otherwise it runs on the common pool or on the thread that
+     * completes the future, which is often the journal thread. The exempt classes only hand work over to the event loop
+     * or wait for memory. The auth interceptor reads a future that is already complete.
      */
     @ArchTest
     static final ArchRule everyContinuationNamesItsExecutor = noClasses()

@@ -99,7 +99,8 @@ class BackPressureTest {
     @Test
     void aThousandSubscribersThatNeverReadCostLittleAndDoNotSlowOneThatDoes() throws Exception {
         int slowOnes = 1000;
-        // This includes the client side of each call, which runs in this JVM and buffers a whole window.
+        // The memory allowed per call includes the client side of each call, which runs in this JVM and buffers a whole
+        // window.
         int bytesMaxEach = 256 << 10;
         server.createTopic("t", 1);
         server.fill("t", 2000, MESSAGE_BYTES);

@@ -36,7 +36,10 @@ class ConnectionLimitsTest {
             "mq.grpc.calls-per-connection-max=" + CALLS_MAX,
             "mq.grpc.resets-per-connection-max=" + RESETS_MAX);
 
-    /** The fixture's shared connection counts towards the limit. */
+    /**
+     * Asserts that the fixture's shared connection is still served. That connection counts towards the connection
+     * limit.
+     */
     private void assertOthersGoOn() {
         assertThatCode(() -> server.queue().listTopics(ListTopicsRequest.getDefaultInstance()))
                 .doesNotThrowAnyException();
@@ -149,7 +152,7 @@ class ConnectionLimitsTest {
         }
     }
 
-    /** The documentation recommends a keepalive ping every 30 s, which is far less frequent. */
+    /** This test pings about once a second, far more often than the 30 s interval that the documentation recommends. */
     @Test
     @Tag("slow")
     void clientMayAskOnceASecondWhetherTheServerIsThere() throws IOException {

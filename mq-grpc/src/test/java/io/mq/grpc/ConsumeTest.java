@@ -104,7 +104,7 @@ class ConsumeTest {
         assertThat(consumer.nextPayloads(4)).containsExactly("a0", "b0", "a1", "b1");
         assertNothingComes(consumer);
 
-        // The last batch exceeded the credit by one message.
+        // Four messages were sent for a credit of three, so this grant of two leaves a credit of one.
         consumer.credit(2, MUCH);
         assertThat(consumer.nextPayloads(2)).containsExactly("a2", "b2");
         assertNothingComes(consumer);

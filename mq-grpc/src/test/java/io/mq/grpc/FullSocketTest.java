@@ -40,7 +40,7 @@ class FullSocketTest {
         server.createTopic("t", 1);
         server.fill("t", 1, LARGE_BYTES);
         client = RawHttp2.connect(server.address()).awaitSettings().withLargeWindows();
-        // Stream 1 stays open, which leaves room for one more call.
+        // This call stays open, so the connection's limit leaves room for only one more call.
         begin("Publish", Map.of());
     }
 
@@ -90,7 +90,8 @@ class FullSocketTest {
 
     /** Waits until Netty accepts another stream, which shows that it has closed one and freed its data. */
     private void awaitClosedStream() {
-        // The client must not read, so a counted refusal is the evidence that a call got past Netty's stream limit.
+        // The client must not read, so it cannot see whether Netty accepts a call. Exhaust the memory budget instead:
+        // each call that passes Netty's stream limit then shows up in the budget's refusal count.
         MemoryAccount connections = server.broker().memory().account(Share.CONNECTIONS);
         connections.charge(connections.limit());
         await().pollInterval(Duration.ofMillis(200)).until(() -> {

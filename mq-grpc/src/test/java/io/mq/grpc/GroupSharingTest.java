@@ -224,7 +224,7 @@ class GroupSharingTest {
 
         SubscribeClient last = server.subscribe(Requests.member("t", "g", "c"));
 
-        // The previous member may also have received m2, as its first attempt.
+        // The previous member may also have received m2, so m2 is now on its first or second attempt.
         assertThat(last.await(2).get(0).getDeliveryAttempt()).isEqualTo(4);
         assertThat(last.messages().get(1).getDeliveryAttempt()).isBetween(1, 2);
         assertThat(server.subscribe(Requests.reader("t")).await(1).get(0).getDeliveryAttempt())

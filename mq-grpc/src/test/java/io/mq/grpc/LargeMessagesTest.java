@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * By default, a gRPC client accepts messages of up to 4 MiB, and fails at the first larger message on every reconnect.
+ * By default, a gRPC client accepts messages of up to 4 MiB. A larger message fails the call, and does so again after
+ * every reconnect.
  */
 class LargeMessagesTest {
 
@@ -46,7 +47,9 @@ class LargeMessagesTest {
         await().until(() -> server.broker().status().subscriptions() == 0);
     }
 
-    /** Returns only mq's warnings, because gRPC logs its own for each call that is reset during a write. */
+    /**
+     * Returns only mq's warnings, because gRPC logs a warning of its own for each call that is reset during a write.
+     */
     private static List<String> warnings(LogRecorder log) {
         return log.texts().stream().filter(text -> text.startsWith("io.mq")).toList();
     }

@@ -84,7 +84,8 @@ class MemoryBudgetTest {
             client.ping();
             client.awaitPong();
 
-            // This is below gRPC's 32 KiB per stream, but all streams together exceed the memory share.
+            // Each stream buffers less than gRPC's ready threshold of 32 KiB, but all streams together exceed the
+            // memory share.
             server.fill("t", 25, 1000);
 
             await().until(() -> buffers.used() > buffers.limit() / 4);

@@ -34,7 +34,7 @@ class PublishStreamTest {
 
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
 
-    /** Includes gRPC's five-byte message prefix. */
+    /** The smallest size of a result on the wire, including gRPC's five-byte message prefix. */
     private static final int RESULT_BYTES_MIN = 22;
 
     private static final int RESULTS_UNREAD_MAX =
@@ -360,7 +360,8 @@ class PublishStreamTest {
         for (int i = 0; i < count; i++) {
             frames.send(0, ProducedBatches.of("m"));
         }
-        // These frames all fit in the byte window, so the client would become ready if only bytes were limited.
+        // These frames all fit in the stream's byte limit, so only the limit on the number of frames can be blocking
+        // the client.
         await().during(Duration.ofMillis(500)).until(() -> !frames.call().isReady());
         server.disk().releaseFsyncs();
         for (int i = 0; i < count; i++) {

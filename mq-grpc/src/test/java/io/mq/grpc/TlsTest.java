@@ -57,8 +57,8 @@ class TlsTest {
         files.certificate("node", "nodes", KEY, "subjectAltName=IP:127.0.0.1");
         files.join("node.both", "node.pem", "node.key");
         files.certificate("known", "clients", KEY, "extendedKeyUsage=clientAuth");
-        // The impostor CA needs the same name, because a client does not present a certificate from a CA with another
-        // name.
+        // The impostor CA needs the trusted CA's name. A client presents its certificate only if the server lists the
+        // issuer's name as trusted.
         OpenSsl impostor = OpenSsl.in(directory.resolve("impostor"));
         impostor.authority("clients");
         impostor.certificate("known", "clients", KEY, "extendedKeyUsage=clientAuth");

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Throttles a connection that has sent only failed logins: stops reading from it, and closes it after a delay.
- * Rejecting each attempt would cost as much as a whole call. Closing immediately would only make the attacker
- * reconnect, which costs a handshake.
+ * Rejecting each attempt would cost the server as much as serving a call. Closing immediately would only make the
+ * attacker reconnect, which costs a handshake.
  *
  * <p>Confined to the connection's event loop.
  */
@@ -24,7 +24,10 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
      */
     public static final int FAILED_LOGINS_MAX = 20;
 
-    /** The delay before closing. Equals the longest wait between password attempts that is imposed on an address. */
+    /**
+     * How long a throttled connection stays open. Equals the longest time that the server makes a client address wait
+     * between password attempts.
+     */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Channel socket;

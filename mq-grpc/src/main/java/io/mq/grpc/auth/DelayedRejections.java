@@ -8,8 +8,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the error responses to throttled logins, to slow down password guessing. A connection has a limited number of
- * concurrent calls, so the delay blocks further attempts and keeps the event loops free for other clients.
+ * Delays the error responses to throttled logins, to slow down password guessing. Each delayed call counts towards its
+ * connection's limit on concurrent calls. At that limit the client can make no further attempts, which keeps the event
+ * loops free for other clients.
  *
  * <p>Thread-safe.
  */

@@ -43,7 +43,10 @@ import java.util.concurrent.Future;
  */
 public final class ConsumeStream implements ConsumeCall.Mode {
 
-    /** The stream stops reading requests when this many responses are pending or have not been read by the consumer. */
+    /**
+     * The limit on responses that are still being prepared or that the consumer has not read. At this limit, the stream
+     * stops reading requests.
+     */
     private static final int ANSWERS_MAX = 1000;
 
     private final Session session;
@@ -119,7 +122,8 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     /**
-     * Gives up the call so that another mode can handle it. Returns false if this stream has already started or ended.
+     * Gives up the call so that the handler for queue mode can take it over. Returns false if this stream has already
+     * started or ended.
      */
     synchronized boolean tryStandDown() {
         if (source != null || hasEnded) {
@@ -218,8 +222,9 @@ public final class ConsumeStream implements ConsumeCall.Mode {
             if (group.isEmpty()) {
                 throw invalid("commit", "requires a consumer_group, but this stream was opened without one");
             }
-            // A per-shard stream also accepts commits for messages that an earlier stream delivered, so it checks only
-            // the partitions that it is sending in that generation.
+            // Check that the commit covers only messages that were sent. A per-shard stream also accepts commits for
+            // messages that an earlier stream delivered. It therefore makes this check only if it is sending the
+            // partition in the commit's generation.
             if (!(source instanceof ShardMessageSource)
                     || owned.has(new OwnedKey(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
                 owned.requireSent(commit);

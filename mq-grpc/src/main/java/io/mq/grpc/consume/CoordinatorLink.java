@@ -107,7 +107,8 @@ final class CoordinatorLink {
 
     private ConsumeInit rejoining() {
         List<Position> held = member.held();
-        // Yield to an existing member with the same id, because the client may have rejoined through another node.
+        // If the group already has a member with this id, do not fence that member. It may be the same client, which
+        // has rejoined through another node.
         ConsumeInit.Builder again =
                 init.toBuilder().setRejoin(Rejoin.newBuilder().addAllHeld(held).setYields(true));
         // Clear the start position, so that partitions added in the meantime are read from their oldest message.
@@ -116,7 +117,10 @@ final class CoordinatorLink {
                 : again.build();
     }
 
-    /** Sends a request to the coordinator, or drops it if no call is open. A rejoin sends all state that is needed. */
+    /**
+     * Sends a request to the coordinator, or drops it if no call is open. Dropping is safe, because the next rejoin
+     * sends all the state that the coordinator needs.
+     */
     void send(ConsumeRequest request) {
         if (call != null) {
             call.requests.onNext(request);

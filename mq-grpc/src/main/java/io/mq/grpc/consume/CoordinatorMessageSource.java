@@ -10,7 +10,8 @@ import io.mq.proto.LargeMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The message source for a consumer whose group coordinator is this node, which then delivers all partitions itself.
+ * The message source for a consumer whose group coordinator is this node. This node then delivers all partitions
+ * itself.
  */
 record CoordinatorMessageSource(Session session, String group, String client) implements MessageSource {
 

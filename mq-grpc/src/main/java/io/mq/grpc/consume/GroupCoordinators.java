@@ -51,7 +51,10 @@ public final class GroupCoordinators implements Closeable {
         }
     }
 
-    /** @param callsPerConnectionMax this node's limit; other nodes are assumed to have the same limit */
+    /**
+     * @param callsPerConnectionMax this node's limit on concurrent calls per connection; other nodes are assumed to
+     *     have the same limit
+     */
     public GroupCoordinators(
             Broker broker, Forwarding forwarding, EventLoops loops, ConsumeConfig config, int callsPerConnectionMax) {
         this.broker = broker;

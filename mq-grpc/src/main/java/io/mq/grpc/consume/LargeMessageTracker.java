@@ -32,7 +32,9 @@ public final class LargeMessageTracker {
     /** A later large message, sent before the client could react to {@link #suspect}. */
     private Sent next;
 
-    /** Whether {@link #suspect} has been fully written to the socket. The next field holds the time of that write. */
+    /**
+     * Whether {@link #suspect} has been fully written to the socket. {@code takenNanos} holds the time of that write.
+     */
     private boolean isTaken;
 
     private long takenNanos;
@@ -84,7 +86,8 @@ public final class LargeMessageTracker {
     }
 
     /**
-     * Reports the result of {@link #cancelled} to the group coordinator's detector of stuck consumers.
+     * Reports the large message that {@link #cancelled} returned. The group coordinator uses these reports to detect
+     * consumers that are stuck at a message.
      *
      * @param group the consumer's group, or an empty string if it has none
      * @param client the consumer's address, as {@code host:port}

@@ -54,7 +54,8 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
 
     /**
      * Completes when all of the client's commits so far have finished. A partition is released only after that. Commits
-     * reach the log by a different path than the next owner's assignment, which could otherwise overtake them.
+     * and assignments reach the log by different paths. Without the wait, the partition could be assigned to its next
+     * owner before this client's commits are stored.
      */
     private CompletableFuture<?> commits = CompletableFuture.completedFuture(null);
 
@@ -105,7 +106,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     public void begin(Runnable whenReady) {
         onReady = whenReady;
         // Start the Join call in a new task, outside the client call's gRPC context. Otherwise the end of the client's
-        // call would cancel it before the final progress report.
+        // call would cancel the Join call before the final progress report.
         loop.execute(coordinator::open);
         var unused = fetchSessions.ended().thenRunAsync(() -> afterCommits(this::leave), loop);
     }

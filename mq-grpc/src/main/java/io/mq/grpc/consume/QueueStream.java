@@ -25,7 +25,10 @@ import java.util.concurrent.Future;
 
 /** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
 public final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
-    /** The stream stops reading requests when this many settlements are in progress or have unread responses. */
+    /**
+     * The limit on settlements that are in progress or whose responses the worker has not read. At this limit, the
+     * stream stops reading requests.
+     */
     private static final int UNANSWERED_MAX = 4000;
 
     private final ConsumeConfig config;

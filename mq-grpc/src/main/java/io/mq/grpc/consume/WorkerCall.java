@@ -36,7 +36,7 @@ abstract class WorkerCall<A> implements Worker {
     /** The reason why the worker left. Null while the call is open. */
     private LeaveReason parting;
 
-    /** The leased batch that is waiting for send memory, or null. */
+    /** The leased batch that is waiting for a memory reservation before it can be sent, or null. */
     private LeasedBatch waiting;
 
     /** Whether the dispatcher has handed over a leased batch that has not been passed to gRPC yet. */
@@ -91,7 +91,8 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     /**
-     * Recomputes the available credit and wakes the dispatcher if there is any. Call whenever it may have increased.
+     * Recomputes the worker's credit, and wakes the dispatcher if credit is available. Call this method whenever the
+     * credit may have increased.
      */
     final void resume() {
         updateCapacity();

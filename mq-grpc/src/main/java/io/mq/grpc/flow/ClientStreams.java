@@ -22,7 +22,10 @@ import java.util.function.BooleanSupplier;
  */
 final class ClientStreams {
 
-    /** HTTP/2's default window. gRPC starts with 1 MiB. */
+    /**
+     * The size of a stream's receive window while memory is low. This is HTTP/2's default; gRPC normally starts with 1
+     * MiB.
+     */
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
 
     /** Accounts for the request data of one call. */
@@ -31,7 +34,9 @@ final class ClientStreams {
         /** Called before gRPC buffers the bytes. */
         void received(int bytes);
 
-        /** Returns whether the client should be allowed to send only a little ahead of what the call has read. */
+        /**
+         * Returns whether to shrink the call's receive window, which limits how much unread data the client can send.
+         */
         boolean wantsSmallWindow();
     }
 
@@ -100,7 +105,8 @@ final class ClientStreams {
 
         /** Discards the unsent data of a call that gRPC has cancelled, for example at its deadline. */
         void cancelled() {
-            // gRPC may queue its reset after it reports the cancellation. The inner task runs after that reset.
+            // gRPC may queue its stream reset only after it has reported the cancellation. Defer twice, so that
+            // closeIfReset runs after that reset.
             later(() -> later(this::closeIfReset));
         }
 
@@ -109,14 +115,18 @@ final class ClientStreams {
                 return;
             }
             var unused = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
-            // gRPC learns of the reset only through an error. This one flushes, but sends no second RST_STREAM. gRPC
-            // would count any other error code against the client's limit on resets.
+            // Raise a stream error, because that is the only way to tell gRPC about the reset. Handling the error
+            // flushes the connection, but sends no second RST_STREAM. Use CANCEL, because gRPC would count any other
+            // code against the client's limit on resets.
             http2.onError(
                     context, true, Http2Exception.streamError(id, Http2Error.CANCEL, "the client is not reading"));
             closeIfReset();
         }
 
-        /** Netty would keep the stream and its data until RST_STREAM is written, which a full socket prevents. */
+        /**
+         * Closes a stream that has been reset, to free its data. Netty itself closes the stream only after writing
+         * RST_STREAM, and cannot write that frame while the socket is full.
+         */
         private void closeIfReset() {
             Http2Stream stream = http2.connection().stream(id);
             if (stream != null && stream.isResetSent()) {
@@ -132,7 +142,10 @@ final class ClientStreams {
         }
     }
 
-    /** Observes request data, and the window updates that show that the client has read data from a stream. */
+    /**
+     * Observes two kinds of incoming frames: request data and window updates. A window update shows that the client has
+     * read response data.
+     */
     private final class FrameObserver extends Http2FrameListenerDecorator {
 
         private final Http2Connection streams;
@@ -156,7 +169,10 @@ final class ClientStreams {
             return super.onDataRead(context, id, data, padding, isLast);
         }
 
-        /** Changes how far later window updates refill the window. Credit that the client already has stays valid. */
+        /**
+         * Sets the size of the stream's receive window. The size applies from the next window update, so the client can
+         * still send the bytes that it was already allowed to send.
+         */
         private void resizeWindow(Http2Stream stream, boolean isSmall) throws Http2Exception {
             Http2LocalFlowController flow = streams.local().flowController();
             int change = (isSmall ? SMALL_WINDOW_BYTES : flow.initialWindowSize()) - flow.initialWindowSize(stream);

@@ -7,7 +7,8 @@ import java.util.Map;
 
 /**
  * Tracks how many more messages and bytes a consumer is willing to receive. A batch is sent as long as both counts are
- * positive, so a batch of any size can be delivered. A count may then go negative, which reduces the next credit.
+ * positive, so a batch of any size can be delivered. A count may then go negative. The deficit is subtracted from the
+ * next credit that the consumer grants.
  *
  * <p>Not thread-safe.
  */

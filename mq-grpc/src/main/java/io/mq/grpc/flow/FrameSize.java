@@ -29,8 +29,8 @@ public final class FrameSize {
     }
 
     /**
-     * Records a sent response. The size grows if the response was at least half full and the socket accepted it at
-     * once.
+     * Records a sent response. The size limit grows if the response used at least half of the limit and the socket
+     * accepted it at once.
      */
     public void sent(int bytes, boolean isTaken) {
         if (isTaken && bytes >= size / 2) {

@@ -22,12 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Bounds the memory of request data that no handler has read yet. gRPC buffers each request until it is complete, and up
- * to one HTTP/2 window of further requests while a stream is paused. When half of the budget is in use, the windows
- * shrink. When the budget is exceeded, the call with the most buffered bytes fails with RESOURCE_EXHAUSTED.
+ * Bounds the memory of request data that no handler has read yet. gRPC buffers each request until it is complete. While
+ * a stream is paused, gRPC also buffers up to one HTTP/2 window of further requests. When half of the budget is in use,
+ * the windows shrink. When the budget is exceeded, the call with the most buffered bytes fails with RESOURCE_EXHAUSTED.
  *
- * <p>This class is both a tracer factory, to learn when a request has been read, and an interceptor, to get access to the call.
- * Thread-safe.
+ * <p>As a tracer factory, this class learns when a request has been read. As an interceptor, it gets access to the
+ * call. Thread-safe.
  */
 public final class InboundBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
 
@@ -43,8 +43,9 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
-     * How long an ended call's status may wait for the client before the call is reset. gRPC keeps the partial request
-     * until the status is written. An immediate reset would hide the reason from a client that is only busy.
+     * How long the server tries to send the error status of a rejected call before it resets the stream. The reset is
+     * needed because gRPC keeps the partial request in memory until the status is written. The delay lets a client that
+     * is merely busy still receive the error.
      */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -77,7 +78,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
             @Override
             public void onHalfClose() {
-                // A rejected request must not take effect, because the client will retry it.
+                // The half-close makes the handler execute a single request, so withhold it if the call was rejected. A
+                // rejected request must not take effect, because the client will retry it.
                 if (!tracer.isSingleRequest || tracer.tryComplete()) {
                     super.onHalfClose();
                 }
@@ -85,7 +87,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
 
             @Override
             public void onComplete() {
-                // A handler that has not closed its call releases its resources only on a cancellation.
+                // If this budget ended the call, report a cancellation. The handler did not close the call itself, so
+                // nothing else would make it release its resources.
                 if (tracer.isEnding) {
                     super.onCancel();
                 } else {
@@ -143,7 +146,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
 
         @Override
         public boolean wantsSmallWindow() {
-            // A smaller window would only make a single request hold its memory for longer.
+            // Never shrink the window of a single-request call. Its request would arrive more slowly, and hold its
+            // memory for longer.
             return !isSingleRequest && (memory.isHalfFull() || memory.used() + WINDOW_BYTES_MAX > memory.limit());
         }
 
@@ -173,7 +177,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         }
 
         /**
-         * Ends the call. Its bytes are released from the budget at once, or more calls would be ended than necessary.
+         * Ends the call. Its bytes are released from the budget at once, before gRPC frees them. Otherwise the budget
+         * would still appear exceeded, and more calls would be ended than necessary.
          */
         private void end() {
             synchronized (this) {

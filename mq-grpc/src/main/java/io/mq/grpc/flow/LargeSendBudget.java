@@ -19,22 +19,25 @@ import java.util.function.LongSupplier;
  * waiting, a call that holds memory is ended if its client stops reading. Smaller messages are charged to the
  * {@link SendBuffers}.
  *
- * <p>Connections are served round-robin, one call per turn. A connection is demoted to the lowest priority for a while
- * after one of its calls was ended for stalling.
+ * <p>Connections are served round-robin, one call per turn. If a call is ended because its client stopped reading, its
+ * connection is demoted to the lowest priority for a while.
  *
  * <p>Thread-safe.
  */
 public final class LargeSendBudget {
 
-    /** How long a client may go without reading while few other calls are waiting for memory. */
+    /**
+     * The longest time that a client may stop reading before its call is ended. Applies when few other calls are
+     * waiting for memory.
+     */
     static final Duration STUCK_MAX = Duration.ofSeconds(10);
 
-    /** How long a client may go without reading while many other calls are waiting for memory. */
+    /** How long a client may stop reading before its call is ended, when many other calls are waiting for memory. */
     static final Duration STUCK_MIN = Duration.ofSeconds(2);
 
     /**
-     * How long a connection has the lowest priority after a call stalled. Limited, so that its other calls do not
-     * starve.
+     * How long a connection has the lowest priority after one of its calls stalled. The demotion expires so that the
+     * connection's other calls do not starve.
      */
     static final Duration DEMOTION = Duration.ofMinutes(1);
 
@@ -83,7 +86,10 @@ public final class LargeSendBudget {
                 this::endStuck, CHECK_INTERVAL.toNanos(), CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Ends calls whose clients have stopped reading, but only as many as the waiting calls need. Runs periodically. */
+    /**
+     * Ends calls whose clients have stopped reading, until enough memory is freed for the waiting calls. Runs
+     * periodically.
+     */
     void endStuck() {
         List<SendReservation> stuck = new ArrayList<>();
         List<SendReservation> unused = new ArrayList<>();
@@ -109,7 +115,8 @@ public final class LargeSendBudget {
                 needed -= isStuck || holder.isEnding ? holder.bytes : 0;
             }
             List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
-            // A demotion may have moved a smaller message to the head of the queue.
+            // Try to grant reservations again. Demoting a connection may have moved a smaller message, which fits, to
+            // the head of the queue.
             admitted = admit();
         }
         admitted.forEach(reservation -> reservation.onAdmitted.run());
@@ -124,7 +131,10 @@ public final class LargeSendBudget {
         }
     }
 
-    /** Returns how long a client may go without reading. The limit shrinks as the waiting bytes grow. */
+    /**
+     * Returns how long a client may stop reading before its call is ended. The more memory other calls are waiting for,
+     * the shorter this time is.
+     */
     private Duration stuckLimit() {
         Duration shared = STUCK_MAX.dividedBy(1 + waitingBytes / memory.limit());
         return shared.compareTo(STUCK_MIN) < 0 ? STUCK_MIN : shared;
@@ -229,7 +239,10 @@ public final class LargeSendBudget {
          */
         private int bytes;
 
-        /** The time of the call's last progress: the grant, the start of the send or a read by the client. */
+        /**
+         * The time at which the call last made progress: it got its reservation, it started to send, or its client read
+         * data.
+         */
         private long movedNanos;
 
         private boolean isEnding;
@@ -281,7 +294,8 @@ public final class LargeSendBudget {
                     return;
                 }
                 if (holders.add(this)) {
-                    // The reservation was just reclaimed as unused, so charge it again.
+                    // endStuck() has just taken this reservation back because it was unused. The message is being sent
+                    // after all, so charge its bytes again.
                     memory.charge(bytes);
                 }
                 movedNanos = nanoTime.getAsLong();

@@ -20,7 +20,8 @@ import java.util.function.LongSupplier;
  * are not enough, because together they allow ten million calls. Calls that wait for messages may use only three
  * quarters of the budget, so that producers and operators can still get through.
  *
- * <p>This class is both a tracer factory, to see a call's sent bytes and its end, and an interceptor, to reject calls.
+ * <p>As a tracer factory, this class sees how many bytes a call sends and when it ends. As an interceptor, it rejects
+ * calls.
  */
 public final class OpenCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
 

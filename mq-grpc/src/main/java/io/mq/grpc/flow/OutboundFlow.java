@@ -74,9 +74,9 @@ public final class OutboundFlow {
     /**
      * Returns whether a message of this size may be sent now. If not, the call is queued for a reservation.
      *
-     * <p>Messages up to {@link FrameSize#MAX} normally need no reservation, because any fast consumer receives that
-     * size. The threshold drops when memory is low. It drops further when the {@link SendBuffers} are nearly full, as
-     * when a fan-out fills them before any socket has been written to.
+     * <p>Messages up to {@link FrameSize#MAX} normally need no reservation, because responses of that size are routine
+     * for a fast consumer. This size threshold drops when memory is low, and drops further when the {@link SendBuffers}
+     * are nearly full. For example, a fan-out to many subscribers can fill the buffers before any socket write happens.
      */
     public boolean tryReserve(int bytes) {
         return tryReserve(bytes, isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
@@ -95,7 +95,8 @@ public final class OutboundFlow {
             return;
         }
         reservation.sending();
-        // Ignore ready events during the send. A fast socket can drain before gRPC has queued the whole message.
+        // Ignore ready events during the send. A fast socket can drain before gRPC has queued the whole message, and
+        // that event would release the reservation too early.
         isHandingOver = true;
         message.run();
         isHandingOver = false;
@@ -103,15 +104,17 @@ public final class OutboundFlow {
     }
 
     /**
-     * Reads the response of a unary call and reserves memory for it until the call ends. If the reservation must wait,
-     * the response is discarded and read again once memory is granted.
+     * Obtains the response of a unary call from {@code reader}, and reserves memory for the response. The reservation
+     * lasts until the call ends. If no memory is available, the response is discarded, and is read again once memory is
+     * granted.
      *
      * @param size returns the size of a response in bytes
      * @param loop the call's event loop
      */
     public <T> CompletionStage<T> read(
             Supplier<? extends CompletionStage<T>> reader, ToIntFunction<T> size, Executor loop) {
-        // Reserve on the reading thread, so that unreserved responses do not pile up in the event loop's queue.
+        // Reserve memory on the thread that read the response. Otherwise responses without a reservation would pile up
+        // in the event loop's queue.
         return reader.get().thenCompose(response -> {
             CompletableFuture<Void> admitted = new CompletableFuture<>();
             onAdmitted(() -> admitted.complete(null));

@@ -34,7 +34,10 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
 
     private static final Context.Key<OutboundFlow> OUTBOUND_FLOW = Context.key("outbound-flow");
 
-    /** Frequent calls with small responses. A publish stream bounds its own results by pausing its reads. */
+    /**
+     * The methods that are exempt from outbound flow control, because they are called often and have small responses. A
+     * publish stream limits its unsent results itself, by pausing its reads.
+     */
     private static final Set<String> SMALL_ANSWERS = Set.of(
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),

@@ -33,7 +33,10 @@ public final class SendBuffers {
 
     private final MemoryAccount memory;
 
-    /** The calls with charged, unsent responses, longest stalled first. Guarded by {@code this}. */
+    /**
+     * The calls whose unsent responses are charged to this budget. The call that has been stalled longest comes first.
+     * Guarded by {@code this}.
+     */
     private final Set<Call<?, ?>> stalled = new LinkedHashSet<>();
 
     /** The number of open calls with streaming responses. */
@@ -47,14 +50,18 @@ public final class SendBuffers {
         return memory.isHalfFull();
     }
 
-    /** Returns whether new messages should wait for the {@link LargeSendBudget}, so that this budget need not reset calls. */
+    /**
+     * Returns whether at least three quarters of this budget are in use. New messages should then wait for memory in
+     * the {@link LargeSendBudget}, because exceeding this budget would reset calls.
+     */
     boolean isNearlyFull() {
         return memory.used() >= memory.limit() / 4 * 3;
     }
 
     /**
-     * Returns the highest ready threshold that a stream may use. Bytes below the threshold are not charged, so the
-     * thresholds of all streams together must fit in the budget.
+     * Returns the highest ready threshold that a stream may use. gRPC reports a stream as ready while it buffers fewer
+     * bytes than this threshold. Bytes below the threshold are not charged, so the thresholds of all streams together
+     * must fit in the budget.
      */
     private int readyBytesMax() {
         long bytes = memory.limit() / 2 / Math.max(1, streams.get());
@@ -103,8 +110,8 @@ public final class SendBuffers {
     }
 
     /**
-     * A call whose buffered responses are charged to the budget from the moment it stops being ready until it is ready
-     * again. Only one thread at a time may send.
+     * A call whose buffered responses are charged to the budget while gRPC reports the call as not ready. Only one
+     * thread at a time may send.
      */
     final class Call<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -158,7 +165,8 @@ public final class SendBuffers {
             }
             long bytes = sentBytes.getAsLong() - before;
             if (isUnary()) {
-                // gRPC holds a unary response until the call closes, and reports the call as ready in the meantime.
+                // Charge a unary response even if the call is ready. gRPC holds a unary response until the call closes,
+                // and reports the call as ready in the meantime.
                 if (bytes > SHORT_READY_BYTES) {
                     add(this, bytes);
                 }
@@ -169,12 +177,16 @@ public final class SendBuffers {
                 if (isShort() && readyBytes > SHORT_READY_BYTES) {
                     useThreshold(SHORT_READY_BYTES);
                 }
-                // The event loop may have reported readiness before the charge was made.
+                // Check again. If the ready event came just before the bytes were charged, no later event would release
+                // them.
                 releaseIfReady();
             }
         }
 
-        /** Estimates the memory of earlier unsent responses. gRPC reveals only that they were below the threshold. */
+        /**
+         * Estimates the memory of earlier unsent responses. gRPC reveals only that their total size was below the ready
+         * threshold.
+         */
         private long earlierUnsent(long earlierBytes, int earlierReadyBytes) {
             long bytes = Math.min(earlierReadyBytes, earlierBytes);
             return bytes == 0 ? 0 : bytes + MESSAGE_OVERHEAD_BYTES * (bytes * messages / earlierBytes);

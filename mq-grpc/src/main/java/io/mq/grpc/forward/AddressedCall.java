@@ -69,7 +69,8 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
             start(address, first);
             return;
         }
-        // Catch up before routing, because another node may already have confirmed that the topic or group exists.
+        // This node does not know the topic or group, but the client may just have created it through another node.
+        // Catch up with the leaders before routing.
         Context context = Context.current();
         var unused =
                 broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);

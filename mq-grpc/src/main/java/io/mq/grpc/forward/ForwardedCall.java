@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Proxies one call to the leader, relaying requests and responses unchanged. No further request is read from the caller
- * until the call has reached the leader, so until then the call can be restarted at a different node. If this node
+ * until the call has reached the leader. Until then, the call can be restarted at a different node. If this node
  * becomes the leader in the meantime, it serves the call itself.
  *
  * <p>Confined to the event loop of the caller's connection.
@@ -59,7 +59,10 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /** Whether this is a {@code Consume} call whose first request has not been forwarded yet. */
     private boolean awaitsInit;
 
-    /** Whether this is a queue group stream. A half-close would release the leases that the worker is still using. */
+    /**
+     * Whether this is a queue group stream. Such a stream is ended without a half-close, because a half-close would
+     * release the leases that the worker is still using.
+     */
     private boolean holdsLeases;
 
     private boolean hasEnded;
@@ -144,9 +147,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     }
 
     /**
-     * Ends the call gracefully with the given error. A stream of requests is half-closed first, so that the leader can
-     * respond to the requests that it has received. Server-streaming calls and queue group streams end immediately.
-     * Unary calls are left to complete.
+     * Ends the call gracefully with the given error. If the caller streams requests, the outgoing call is half-closed
+     * first, so that the leader can respond to the requests that it has received. Server-streaming calls and queue
+     * group streams end immediately. Unary calls are left to complete.
      */
     void endLater(StatusRuntimeException reason) {
         MethodType type = caller.getMethodDescriptor().getType();

@@ -189,7 +189,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
                             .formatted(from))));
             return call;
         }
-        // Register the connection before looking up the leader, so that it misses no leader change.
+        // Register the connection before looking up the leader, so that the connection misses no leader change.
         connections.add(connection);
         connection.begin(call);
         return call;
@@ -240,8 +240,8 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     }
 
     /**
-     * Counts one more call as waiting for a leader, or returns false if too many are waiting. After a successful call,
-     * {@link #waitIsOver} must be called.
+     * Counts one more call as waiting for a leader, or returns false if too many are waiting. If this method returns
+     * true, the caller must later call {@link #waitIsOver}.
      */
     boolean tryWait() {
         if (waiting.incrementAndGet() <= WAITING_MAX) {
@@ -261,7 +261,10 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
                         .retryAfter(BUSY_RETRY));
     }
 
-    /** Starts the shutdown. Rejects waiting calls, and ends forwarded streams after their outstanding responses. */
+    /**
+     * Starts the shutdown. Rejects waiting calls, and ends forwarded streams once their outstanding responses have been
+     * relayed.
+     */
     public void endAll() {
         StatusRuntimeException reason = StatusMapping.toException(
                 BrokerException.shuttingDown("use another node, or retry after this node restarts"));

@@ -74,8 +74,8 @@ final class LeaderConnection {
             String text = "the connection to node '%s' at %s was lost, and the outcome of the call is unknown: %s"
                     .formatted(leader.nodeId(), leader.grpc(), why);
             if (method.getType() != MethodType.UNARY) {
-                // Send a plain UNAVAILABLE, as if the caller's own connection had broken. An error reason would promise
-                // that nothing was stored.
+                // Send a plain UNAVAILABLE, as if the caller's own connection had broken. Adding an mq error reason
+                // would tell the client that nothing was stored, which may be false.
                 return Status.UNAVAILABLE.withDescription(text).asRuntimeException();
             }
             return StatusMapping.toException(
@@ -176,7 +176,9 @@ final class LeaderConnection {
         reached.remove(call);
     }
 
-    /** Reroutes the waiting calls and retires an outdated link. Must be called after every leadership change. */
+    /**
+     * Reroutes the waiting calls and closes any link to a former leader. Must be called after every leadership change.
+     */
     void leadershipChanged() {
         if (closedFor != null) {
             return;
@@ -249,8 +251,8 @@ final class LeaderConnection {
     }
 
     /**
-     * Starts the shutdown. Rejects new and waiting calls, and ends streams after their outstanding responses. Read-only
-     * calls are ended after a short delay, because they may be long polls.
+     * Starts the shutdown. Rejects new and waiting calls, and ends streams once their outstanding responses have been
+     * relayed. Read-only calls are ended after a short delay, because they may be long polls.
      */
     void endAll(StatusRuntimeException reason) {
         refuse(reason);

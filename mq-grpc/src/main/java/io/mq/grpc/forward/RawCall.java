@@ -20,7 +20,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     private final ServerCall<InputStream, InputStream> raw;
     private final MethodDescriptor<Q, A> method;
 
-    /** The number of messages that the handler requested before {@link #begin} was called, or -1 afterwards. */
+    /** The number of messages that the handler requested before {@link #begin} was called. Set to -1 by that call. */
     private int askedEarly;
 
     private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {
@@ -30,7 +30,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
 
     /**
      * Starts the local handler and returns the listener for the call's events. No message is requested from the caller
-     * until {@link Reading#begin}, because it could arrive before this method has returned the listener.
+     * until {@link Reading#begin}, because a message could arrive before this method has returned the listener.
      */
     static <Q, A> Reading<Q> start(
             ServerMethodDefinition<Q, A> method, ServerCall<InputStream, InputStream> raw, Metadata headers) {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 public final class Routing extends HandlerRegistry {
 
-    /** The methods that are {@link Operation#MESSAGES}. */
+    /** The methods that are routed as {@link Operation#MESSAGES}. */
     private static final Set<String> MESSAGE_METHODS = Set.of(
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
@@ -45,7 +45,8 @@ public final class Routing extends HandlerRegistry {
         this.service = service;
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             String name = method.getMethodDescriptor().getFullMethodName();
-            // With one shard, the catalog's leader coordinates every group, so the first request need not be read.
+            // With only one shard, that shard's leader coordinates every group, so a call can be routed without reading
+            // its first request.
             if (RequestAddress.isIn(name) && broker.leaderships().size() > 1) {
                 ServerMethodDefinition<?, ?> addressed = forwarding.addressed(method);
                 handlers.put(name, () -> addressed);

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits the number of unacknowledged frames per publish stream. Every frame costs journal time, however small it is,
- * and delays all later commands. A single stream therefore gets enough frames for full throughput, while many streams
- * get few frames each, which keeps latency low.
+ * and delays all later commands. The limit therefore depends on how many streams are busy. A lone stream gets enough
+ * frames for full throughput. When many streams are busy, each gets only a few, which keeps latency low.
  *
  * <p>Thread-safe.
  */

@@ -28,9 +28,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, the journal's
- * budget on a small heap would reject the third concurrent 8 MiB message. Like publish streams, these calls may use
- * half of that budget.
+ * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, a node with a
+ * small heap would reject the third of three concurrent 8 MiB messages. Like publish streams, these calls may use half
+ * of the journal's memory budget.
  *
  * <p>Waiting requests stay unparsed in direct memory, charged to {@link Share#GRPC_REQUESTS}. Requests that gRPC has
  * decompressed, or that were read for routing, are already on the heap and do not wait.
@@ -44,8 +44,9 @@ public final class LargePublishes {
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
 
     /**
-     * Limits the bytes of large publishes in progress. This account is separate from the node's memory budget, because
-     * the journal charges the same bytes again and small commands must not queue behind large publishes.
+     * Limits the bytes of large publishes in progress. This account is separate from the node's memory budget, for two
+     * reasons. The journal already charges the same bytes to that budget. Also, small commands must not queue behind
+     * large publishes.
      */
     private final MemoryAccount turns;
 
@@ -165,8 +166,8 @@ public final class LargePublishes {
                 publish(handler);
                 return;
             }
-            // Charge the waiting bytes again, since {@link InboundBudget} has just released them. It then rejects new
-            // requests if too many are waiting.
+            // {@link InboundBudget} has just released this request's bytes, but the request stays in memory while it
+            // waits. Charge the bytes again, so that new requests are rejected if too many are waiting.
             chargedBytes = held.bytes;
             requests.charge(chargedBytes);
             Executor loop = loops.current();
@@ -183,7 +184,8 @@ public final class LargePublishes {
                 parseHeld(handler);
                 handler.onHalfClose();
             } catch (RuntimeException e) {
-                // After a wait this runs outside gRPC's handler, so it must report failures itself.
+                // If the call waited for memory, this code runs outside gRPC's handler, so it must report failures
+                // itself.
                 StatusMapping.close(this, e);
             }
         }

@@ -273,8 +273,8 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     }
 
     /**
-     * Returns whether the journal has memory for another frame. An idle stream whose last frame was small may always
-     * read, so that heavy producers cannot block light ones.
+     * Returns whether the journal has memory for another frame. Always true if this stream has no frame in flight and
+     * its last frame was small, so that heavy producers cannot block light ones.
      */
     private boolean hasMemory() {
         return (framesInFlight == 0 && isLastFrameSmall) || journalMemory.mayRead(resume);

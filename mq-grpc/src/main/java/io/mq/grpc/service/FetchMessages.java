@@ -19,7 +19,10 @@ import java.util.Map;
 /** Converts the requests and responses of Fetch and Peek. */
 final class FetchMessages {
 
-    /** The wait is limited because a waiting call counts against the connection's limit on concurrent calls. */
+    /**
+     * The longest time that a Fetch call may wait for messages. The time is limited because a waiting call counts
+     * against the connection's limit on concurrent calls.
+     */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     static final int PEEK_BYTES_MAX = 1 << 20;

@@ -136,9 +136,10 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
             source.begin(() -> {});
             opened.complete(subscription);
             outbound.onAdmitted(subscription::resume);
-            // The call may have been granted memory before the callback was registered.
+            // Resume once now, because the call may have been granted memory before the callback above was registered.
             subscription.resume();
-            // gRPC invokes these handlers only after this method has returned.
+            // It is safe to set these handlers after delivery has started, because gRPC invokes them only after this
+            // method has returned.
             call.setOnReadyHandler(() -> {
                 outbound.ready();
                 large.drained();

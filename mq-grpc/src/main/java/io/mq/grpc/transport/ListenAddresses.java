@@ -19,8 +19,8 @@ public final class ListenAddresses {
     private ListenAddresses() {}
 
     /**
-     * Returns the configured address if there is one. Otherwise returns those of the default IPv6 and IPv4 loopback
-     * addresses that exist on this host, because a client may resolve {@code localhost} to either.
+     * Returns the configured address if there is one. Otherwise returns the default IPv6 and IPv4 loopback addresses,
+     * omitting any that this host lacks. Both are used because a client may resolve {@code localhost} to either.
      */
     public static List<InetSocketAddress> of(Configuration configuration) {
         HostAndPort address = configuration.get(NodeSettings.ADDR);

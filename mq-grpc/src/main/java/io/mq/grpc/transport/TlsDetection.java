@@ -140,8 +140,8 @@ public final class TlsDetection implements ProtocolNegotiator {
             boolean isTls = bytes.getByte(bytes.readerIndex()) == ServerTls.HANDSHAKE;
             ChannelPipeline pipeline = context.pipeline();
             pipeline.replace(this, null, (isTls ? tls : plain).newHandler(http2));
-            // Fire from the head of the pipeline, because the TLS handler inserts itself ahead of the replacement
-            // handler.
+            // Fire the event from the head of the pipeline. The TLS handler inserts itself ahead of the handler that
+            // was just added, and would otherwise be skipped.
             pipeline.fireUserEventTriggered(start);
             pipeline.fireChannelRead(bytes);
         }

@@ -132,7 +132,10 @@ public final class RecordMessages {
                 .build();
     }
 
-    /** Parses a stored record directly as a {@link Message}. Both use field numbers 2, 3 and 6 for their content. */
+    /**
+     * Parses a stored record directly as a {@link Message}. This works because a record and a message both use field
+     * numbers 2, 3 and 6 for their content.
+     */
     private static Message.Builder content(ByteBuffer record) {
         if (RecordCodec.hasManyHeaders(record)) {
             return decodedContent(record);
@@ -164,8 +167,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Wraps the encoded headers as unknown fields. These serialize to the same bytes as a map of headers, which would
-     * need several times as much heap.
+     * Wraps the encoded headers as unknown fields. The fields serialize to the same bytes as a map of headers would,
+     * but a map needs several times as much heap.
      */
     private static UnknownFieldSet asField(EncodedHeaders headers) {
         UnknownFieldSet.Field.Builder entries = UnknownFieldSet.Field.newBuilder();

@@ -93,8 +93,8 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
     }
 
     /**
-     * Returns whether this node has enough metadata to route the call. To deliver messages, it must also know the
-     * group, because a newly created group may be a queue group or have a filter.
+     * Returns whether this node has enough metadata to route the call. For a call that delivers messages, the node must
+     * also know the group, because a newly created group may be a queue group or have a filter.
      */
     public boolean isKnownTo(Broker broker) {
         return broker.knowsTopics(topics)

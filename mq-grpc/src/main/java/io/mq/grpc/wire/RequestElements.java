@@ -17,7 +17,10 @@ import java.util.Map;
  */
 public final class RequestElements {
 
-    /** Exceeds 100,000, the highest value of {@code mq.limits.headers-max}. All other lists have lower limits. */
+    /**
+     * The maximum number of elements in a request. It exceeds 100,000, the highest value of
+     * {@code mq.limits.headers-max}. All other lists have lower limits.
+     */
     public static final int MAX = 128 << 10;
 
     /** A request up to this size cannot exceed {@link #MAX} elements, so it is not checked. */

@@ -81,7 +81,10 @@ public final class StatusMapping {
         };
     }
 
-    /** Returns whether the trailers contain error details, which means that an mq node sent the status and not gRPC. */
+    /**
+     * Returns whether the trailers contain error details. If they do, the status came from an mq node rather than from
+     * gRPC itself.
+     */
     public static boolean hasDetails(Metadata trailers) {
         return StatusProto.fromStatusAndTrailers(io.grpc.Status.UNAVAILABLE, trailers)
                         .getDetailsCount()
@@ -162,7 +165,7 @@ public final class StatusMapping {
             case ABORTED -> Code.ABORTED;
             case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
             case UNAVAILABLE -> Code.UNAVAILABLE;
-            // As after a deadline, the caller does not know whether the request took effect and must handle both cases.
+            // DEADLINE_EXCEEDED has the same meaning for a caller: the request may or may not have taken effect.
             case OUTCOME_UNKNOWN -> Code.DEADLINE_EXCEEDED;
             case DATA_LOSS -> Code.DATA_LOSS;
             case UNAUTHENTICATED -> Code.UNAUTHENTICATED;

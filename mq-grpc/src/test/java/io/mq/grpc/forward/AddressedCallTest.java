@@ -50,8 +50,9 @@ class AddressedCallTest {
     }
 
     /**
-     * An authenticated call gets its listener late, and gRPC releases a message after delivering it. A request that
-     * arrived before the listener was installed would therefore be lost, and the call could never complete.
+     * Authentication delays the installation of a call's listener, and gRPC frees each message right after delivering
+     * it. A request that arrived before the listener was installed would therefore be lost, and the call could never
+     * complete.
      */
     @Test
     void firstRequestIsAskedForOnceSomebodyListens() {

@@ -43,7 +43,8 @@ public final class AuthCredentials {
 
     /** Creates credentials that get a new header from the supplier for every call. */
     public static AuthCredentials asking(Supplier<String> header) {
-        // Use a dedicated thread. All callback threads might be waiting for a stream that needs this header.
+        // Run the supplier on a dedicated thread. On a callback thread it could deadlock, because all callback threads
+        // might be waiting for a stream that needs this header.
         return new AuthCredentials(header, DaemonThreads.upTo(1, "mq-client-sign-in"));
     }
 
@@ -64,7 +65,7 @@ public final class AuthCredentials {
     /**
      * Returns the header value for a bearer token.
      *
-     * @throws IllegalArgumentException if the token is malformed. The message does not include the token.
+     * @throws IllegalArgumentException if the token is malformed. The exception's message does not include the token.
      */
     public static String bearer(String token) {
         if (token == null || !TOKEN.matcher(token).matches()) {

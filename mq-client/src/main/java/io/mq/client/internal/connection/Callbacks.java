@@ -9,8 +9,9 @@ import java.util.concurrent.ExecutorService;
 /**
  * Provides the executors that run the application's callbacks and listeners.
  *
- * <p>By default, they share a thread pool that grows on demand. Each producer, consumer and worker has its own thread
- * limit, so a blocking callback delays only its owner. If the application supplies an executor, it replaces the pool.
+ * <p>By default, the executors share a thread pool that grows on demand. Each producer, consumer and worker has its own
+ * thread limit, so a blocking callback delays only its owner. If the application supplies an executor, that executor
+ * replaces the pool.
  *
  * <p>Thread-safe.
  */
@@ -21,8 +22,8 @@ public final class Callbacks {
             Math.max(4, Runtime.getRuntime().availableProcessors());
 
     /**
-     * The maximum number of threads that complete response futures. A few blocking continuations then delay no other
-     * call, and a burst of responses cannot create too many threads.
+     * The maximum number of threads that complete response futures. The limit is high enough that a few blocking
+     * continuations do not delay other calls. It also keeps a burst of responses from creating too many threads.
      */
     private static final int RESPONSE_THREADS_MAX = 32;
 

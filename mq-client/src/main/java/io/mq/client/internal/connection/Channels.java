@@ -48,7 +48,7 @@ public final class Channels {
     synchronized void giveBack(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared == null || shared.channel != channel) {
-            // Another user has already closed the channel as broken.
+            // Another route has already found this shared channel broken and closed it.
             return;
         }
         if (--shared.users == 0) {
@@ -57,7 +57,9 @@ public final class Channels {
         }
     }
 
-    /** Closes the channel immediately for all its users, because its server is unreachable. */
+    /**
+     * Closes a channel whose server is unreachable. The channel closes immediately, even if other routes still use it.
+     */
     synchronized void broken(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared != null && shared.channel == channel) {

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
  * @param any the bootstrap channel, connected to whichever configured server is reachable
  * @param routes the routes to the leaders of all shards
  * @param route the route that calls made through this connection use
- * @param watch discovers the leaders. The first stream starts it; unary calls do not need it, because any server
- *     forwards them.
+ * @param watch discovers the leaders. It starts with the client's first stream. Unary calls do not need it, because any
+ *     server forwards them to the leader.
  * @param deadline the timeout for a unary call, and for the first response on a stream
  */
 public record Connection(

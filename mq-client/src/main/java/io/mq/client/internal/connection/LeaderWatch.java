@@ -22,12 +22,15 @@ import java.util.Set;
  */
 public final class LeaderWatch {
 
-    /** A server counts as unresponsive after this many of its announced update intervals pass without a message. */
+    /**
+     * The server announces how often it sends leader updates. It counts as unresponsive after this many of those
+     * intervals without a message.
+     */
     private static final int SILENCE_FACTOR = 3;
 
     /**
-     * The status codes with which a server declines to report the leaders. The watch does not retry, because the server
-     * still forwards calls.
+     * The status codes with which a server declines to report the leaders. The watch is not retried after these codes.
+     * The client still works, because the server forwards calls to the leaders.
      */
     private static final Set<Code> NOT_TOLD = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
@@ -76,8 +79,8 @@ public final class LeaderWatch {
     }
 
     /**
-     * Called when the server has accepted another stream. Restarts a rejected watch, because the credentials may be
-     * valid now.
+     * Called when the server has accepted the client's credentials on another stream. If the server rejected the
+     * watch's credentials earlier, restarts the watch, because they may be valid now.
      */
     public void signedIn() {
         if (isRefused) {

@@ -20,7 +20,7 @@ public final class Route {
 
     /**
      * How long a new stream waits for a direct connection to the leader. A short wait is cheaper than opening the
-     * stream twice.
+     * stream through another server and then reopening it at the leader.
      */
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
@@ -36,7 +36,10 @@ public final class Route {
     /** For each unreachable address, the {@link System#nanoTime} at which it may be tried again. */
     private final Map<String, Long> unreachable = new HashMap<>();
 
-    /** The tasks that wait for the first choice of a channel. Null once a channel has been chosen. */
+    /**
+     * The tasks that wait until this route first chooses between the direct channel and the bootstrap channel. Null
+     * after that choice.
+     */
     private List<Runnable> waiting = new ArrayList<>();
 
     /**
@@ -99,7 +102,7 @@ public final class Route {
         }
     }
 
-    /** Accepts the current channel as the best available one, and runs the tasks that were waiting for a choice. */
+    /** Stops waiting for a connection to the leader. The tasks that were waiting now run with the current channel. */
     void known() {
         if (waiting != null) {
             List<Runnable> tasks = waiting;

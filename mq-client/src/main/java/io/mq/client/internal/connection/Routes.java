@@ -117,7 +117,7 @@ public final class Routes {
         }
     }
 
-    /** Stops all routes from waiting for a leader update, because none is expected soon. */
+    /** Tells all routes to stop waiting for a leader update, because no update is expected soon. */
     void known() {
         isKnown = true;
         everyRoute().forEach(Route::known);

@@ -58,7 +58,8 @@ public final class AssignedPartition {
     boolean paused;
 
     /**
-     * Whether batches were dropped and must be fetched again, because they were corrupt or the partition was paused.
+     * Whether the buffered messages have a gap (a hole) that must be fetched again. A hole arises when the consumer
+     * drops received batches, because a batch was corrupt or the partition was paused.
      */
     boolean hasHole;
 
@@ -101,8 +102,9 @@ public final class AssignedPartition {
     }
 
     /**
-     * Returns whether a new assignment continues this one, with no other owner and no seek in between. That is the case
-     * if the generation is the next one, and the offset is one that this consumer has or may have committed.
+     * Returns whether a new assignment continues this one, with no other owner and no seek in between. Two conditions
+     * must hold. The generation must have increased by exactly one. The offset must lie between this consumer's last
+     * confirmed commit and the highest commit that it has sent.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
         return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitAsked);
@@ -132,8 +134,9 @@ public final class AssignedPartition {
     }
 
     /**
-     * Sets the offset from which a new stream must send. This is normally the offset after the buffered batches. If
-     * batches were dropped, the buffer is discarded and the stream starts at {@link #position}.
+     * Sets the offset from which a new stream must send. This is normally the offset after the buffered batches. If the
+     * consumer has dropped received batches and left a hole, the buffer is discarded and the stream starts at
+     * {@link #position}.
      */
     void expectRest() {
         if (hasHole) {

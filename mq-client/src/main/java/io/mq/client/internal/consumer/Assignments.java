@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Tracks the partitions that are assigned to a consumer, including those of a lost stream, and queues the events for
- * the {@code RebalanceListener}.
+ * Tracks the partitions that are assigned to a consumer, and remembers them when the consumer's stream disconnects.
+ * Also queues the events for the {@code RebalanceListener}.
  *
  * <p>Thread-safe, except for the methods that require the caller to hold the lock.
  */
@@ -27,7 +27,8 @@ public final class Assignments {
     private final Map<TopicPartition, AssignedPartition> assigned = new HashMap<>();
 
     /**
-     * The partitions of a lost stream. They stay here until the server assigns them again or they are declared lost.
+     * The partitions that the consumer owned when its stream disconnected. They stay here until the server assigns them
+     * again or they are declared lost.
      */
     private final Map<TopicPartition, AssignedPartition> suspended = new HashMap<>();
 
@@ -47,8 +48,8 @@ public final class Assignments {
      * Records that the server has assigned a partition to this consumer.
      *
      * @param credit the credit counter of the stream on which the partition's messages will arrive
-     * @return true if this continues the assignment from a lost stream, in which case the caller resends the pending
-     *     commits
+     * @return true if the consumer continues an assignment that it had before a disconnect. The caller must then resend
+     *     the pending commits.
      */
     boolean assign(TopicPartition name, long generation, long offset, CreditTracker credit) {
         boolean[] continued = new boolean[1];
@@ -204,7 +205,7 @@ public final class Assignments {
     /**
      * Pauses or resumes a partition.
      *
-     * @return true if the partition was resumed and its dropped batches must be fetched again
+     * @return true if the partition was resumed and has a hole: batches that the consumer dropped and must fetch again
      */
     public boolean setPaused(TopicPartition name, boolean paused) {
         boolean[] hole = new boolean[1];

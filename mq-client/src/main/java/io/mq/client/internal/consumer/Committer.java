@@ -27,7 +27,10 @@ public final class Committer {
         /** Returns the open stream for the partition's commits, or null if there is none. */
         ConsumeCall of(TopicPartition partition);
 
-        /** Returns whether the partition has an open stream, or will get one under its current generation. */
+        /**
+         * Returns whether a commit for the partition can be sent, now or later. That requires a stream that is open, or
+         * that will open without changing the partition's generation.
+         */
         boolean takeCommitsOf(TopicPartition partition);
     }
 

@@ -40,7 +40,10 @@ public final class ConsumeSession
 
     private static final Logger LOG = System.getLogger(Consumer.class.getName());
 
-    /** How long progress is collected before it is reported to the group coordinator. */
+    /**
+     * How long the consumer waits before it reports its positions to the group coordinator, so that reports are
+     * batched.
+     */
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
 
     private final ConsumerConfig config;
@@ -65,8 +68,8 @@ public final class ConsumeSession
     private Optional<String> consumerId;
 
     /**
-     * Whether this consumer has no group and has reconnected. Its stream then starts every partition at the lowest
-     * position of any partition.
+     * Whether this consumer has no group and has reconnected. A stream has only one start offset, so the new stream
+     * requests the lowest of the partitions' positions.
      */
     private boolean wentOnAlone;
 
@@ -204,8 +207,9 @@ public final class ConsumeSession
     }
 
     /**
-     * Returns whether a fencing error may have been caused by this consumer's own abandoned call. If the server
-     * generated the consumer id, no other consumer can be the cause.
+     * Returns whether this consumer may have fenced itself. That happens when a call that it abandoned reaches the
+     * server after the replacement call. If the server generated the consumer id, no other consumer uses the id, so
+     * there is no other possible cause.
      */
     private boolean mayHaveFencedItself(MqException why) {
         return why.reason().equals(Reasons.MEMBER_FENCED)
@@ -220,7 +224,7 @@ public final class ConsumeSession
         stream.restart(why);
     }
 
-    /** Fetches dropped batches again. */
+    /** Asks the server to resend the batches that this consumer received but dropped (the holes). */
     public void fillHoles(String why) {
         if (hasShardStreams) {
             shardStreams.fillHoles();
@@ -238,8 +242,9 @@ public final class ConsumeSession
     }
 
     /**
-     * A {@code Join} call is not worth rerouting. It carries no messages, and ending it would make the group
-     * coordinator reassign the partitions.
+     * Returns false for a {@code Join} call, which may keep going through a forwarding node. That call carries no
+     * messages, so a direct connection gains little. Restarting the call would make the group coordinator reassign the
+     * partitions.
      */
     @Override
     public boolean mindsDetours() {
@@ -354,7 +359,9 @@ public final class ConsumeSession
 
     // ---- credit
 
-    /** Grants the server new credit once the application has consumed more than half of the window. Thread-safe. */
+    /**
+     * Grants the server new credit once the application has consumed more than half of the credit window. Thread-safe.
+     */
     public void renewCredit() {
         if (credit.isDue() || shardStreams.isCreditDue()) {
             connection.loop().execute(this::giveCredit);
@@ -362,8 +369,8 @@ public final class ConsumeSession
     }
 
     /**
-     * Frees the credit that paused partitions hold on this partition's stream, so that the other partitions do not
-     * stall. Thread-safe.
+     * Frees the credit that the buffered batches of paused partitions use up, so that active partitions do not stall.
+     * Applies to the stream that carries the given partition. Thread-safe.
      */
     public void makeRoomBeside(TopicPartition partition) {
         buffer.makeRoomBeside(partition);

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Implements credit-based flow control for one consume stream. It counts the messages and bytes consumed since the last
- * credit grant, which is the amount to grant next.
+ * credit grant. The next grant returns that amount to the server.
  *
  * <p>Guarded by the {@link ConsumerLock}. {@link #begin}, {@link #isDue} and {@link #poll} acquire the lock themselves.
  */
@@ -37,13 +37,15 @@ final class CreditTracker {
         bytes += batch.sizeInBytes();
     }
 
-    /** Counts batches that were dropped on arrival, so that their credit is granted again. */
+    /** Counts batches that the consumer dropped on arrival as consumed, so that the server gets their credit back. */
     void takeInVain(ReceivedBatches batches) {
         messages += batches.messages();
         bytes += batches.bytes();
     }
 
-    /** Drops the partition's undelivered batches, and counts them so that their credit is granted again. */
+    /**
+     * Drops the partition's undelivered batches, and counts them as consumed so that the server gets their credit back.
+     */
     void takeInVain(AssignedPartition partition) {
         messages += partition.receivedMessages;
         bytes += partition.receivedBytes;
@@ -52,8 +54,9 @@ final class CreditTracker {
     }
 
     /**
-     * Returns whether paused partitions may buffer this much, which is at most a quarter of the window. New credit is
-     * granted only after half of the window is consumed, so the other partitions must be able to use more than half.
+     * Returns whether paused partitions may buffer this many messages and bytes. The limit is a quarter of the credit
+     * window. The consumer grants new credit only after half of the window is consumed, so more than half must remain
+     * for the active partitions.
      */
     boolean canSpare(long keptMessages, long keptBytes) {
         return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
@@ -88,8 +91,8 @@ final class CreditTracker {
     }
 
     /**
-     * Converts the counts into a credit grant. A negative count, caused by a batch larger than the window, carries over
-     * to the next grant.
+     * Converts the counts into a credit grant. A batch larger than the credit window can make a count negative. That
+     * deficit is subtracted from the next grant.
      */
     private Credit give() {
         Credit credit = Credit.newBuilder()

@@ -68,8 +68,9 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Returns whether the batches must be dropped, and records the resulting gap. They are dropped if the partition
-     * already has a gap, or if paused partitions would hold too much of the stream's credit.
+     * Returns whether the incoming batches must be dropped. If so, marks the partition as having a hole, which is a gap
+     * to fetch again later. Batches are dropped if the partition already has a hole, or if paused partitions would use
+     * up too much of the stream's credit.
      */
     private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
         boolean isTooMuch = partition.hasHole
@@ -142,8 +143,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * The next batch to deliver. Either {@code opened} is set, for a partly delivered batch, or {@code received}, for a
-     * new one.
+     * The next batch to deliver. If the batch is partly delivered, {@code opened} is set. Otherwise {@code received} is
+     * set.
      */
     private record Next(ConsumedBatch opened, RecordBatch received, long position) {}
 

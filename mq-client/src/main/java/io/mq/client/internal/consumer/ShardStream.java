@@ -87,7 +87,10 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         });
     }
 
-    /** Fetches dropped batches again, for all partitions that have any. */
+    /**
+     * Asks the leader to resend the batches that this consumer received but dropped (the holes), in all partitions of
+     * this stream.
+     */
     void fillHoles() {
         if (stream.isOpen()) {
             reading().stream()

@@ -98,7 +98,8 @@ final class ShardStreams {
                     .setConsumerId(membership.getConsumerId())
                     .setShard(shard)
                     .build();
-            // The topics may have spread to more shards since the group coordinator reported the count.
+            // Divide the credit among the shards. The group coordinator's shard count may be too low, because the
+            // topics may have gained partitions in other shards since the join.
             int shares = Math.max(membership.getShards(), byShard.size() + 1);
             shardStream = new ShardStream(
                     consumer, connection.forShard(shard), init, new CreditTracker(config, consumer.lock(), shares));
@@ -119,7 +120,10 @@ final class ShardStreams {
                 .ifPresent(partition -> of(name).ifPresent(shardStream -> shardStream.stop(partition)));
     }
 
-    /** Suspends the partitions that the group coordinator has not assigned again by its first heartbeat. */
+    /**
+     * Called at the group coordinator's first heartbeat after a rejoin. Suspends the partitions that the coordinator
+     * has not assigned to this consumer again.
+     */
     void suspendUnconfirmed() {
         for (TopicPartition name : unconfirmed) {
             stop(name);

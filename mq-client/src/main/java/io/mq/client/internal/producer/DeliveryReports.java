@@ -59,7 +59,10 @@ final class DeliveryReports {
         return reporting == Thread.currentThread();
     }
 
-    /** Completes {@code told} once the callbacks of these batches, and of all batches reported earlier, have run. */
+    /**
+     * Completes {@code reported} once the callbacks of the {@code unresolved} batches, and of all batches reported
+     * earlier, have run.
+     */
     void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);
         Runnable one = () -> {

@@ -6,15 +6,19 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses partitions for messages without a key. Partitions take turns, and a turn grows with the amount of
- * unacknowledged data. At a low rate, the partition changes with every message. A burst is still spread over several
- * partitions. Under sustained load, the producer fills one batch at a time instead of one small batch per partition.
+ * Chooses partitions for messages without a key. Partitions take turns. The more data is unacknowledged, the more bytes
+ * a partition gets in one turn. At a low rate, the partition changes with every message. A burst is still spread over
+ * several partitions. Under sustained load, the producer fills one batch at a time instead of one small batch per
+ * partition.
  *
  * <p>Thread-safe. Threads that race at the end of a turn may shorten the next turn, which is harmless.
  */
 public final class KeylessPartitioner {
 
-    /** Unacknowledged data is spread over at least this many turns, so that a burst reaches several consumers. */
+    /**
+     * In one turn, a partition gets at most the unacknowledged bytes divided by this number. A burst therefore reaches
+     * several partitions and their consumers.
+     */
     private static final int TURNS_UNCONFIRMED = 8;
 
     private final LongSupplier unconfirmedBytes;

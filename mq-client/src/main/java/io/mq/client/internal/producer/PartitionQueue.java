@@ -22,8 +22,8 @@ public final class PartitionQueue {
     private final Object lock = new Object();
 
     /**
-     * The full batches, in order. A batch may still be being built; the building thread wakes the event loop when it is
-     * done.
+     * The full batches, in order. Another thread may still be building one of them. That thread wakes the event loop
+     * when the batch is built.
      */
     private final Queue<PendingBatch> full = new ConcurrentLinkedQueue<>();
 
@@ -31,8 +31,8 @@ public final class PartitionQueue {
     private PendingBatch open;
 
     /**
-     * Whether the event loop found this queue empty with nothing in flight, so the next append must wake it. Guarded by
-     * {@code lock}.
+     * Whether the next append must wake the event loop. Set when the event loop finds this queue empty and no batch is
+     * in flight. Guarded by {@code lock}.
      */
     private boolean idle = true;
 

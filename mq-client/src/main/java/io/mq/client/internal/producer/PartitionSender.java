@@ -91,8 +91,8 @@ public final class PartitionSender {
 
     /**
      * Removes and returns the next batch to send, or null if nothing can be sent now. A partly filled batch is sent
-     * only if the partition has no batch in flight. Waiting longer would make batches larger, but is slower with 1,000
-     * partitions.
+     * only if the partition has no batch in flight. Waiting longer would make batches larger, but reduces throughput
+     * with 1,000 partitions.
      */
     PendingBatch next() {
         if (failure != null || pausing || inFlight.size() >= inFlightMax) {
@@ -211,8 +211,9 @@ public final class PartitionSender {
     }
 
     /**
-     * Synchronizes with the server's next sequence number after a new stream has fenced the earlier streams. Batches
-     * below that number were stored and keep their numbers. All other batches were not stored and will be renumbered.
+     * Adopts the next sequence number that the server expects. Called after a new stream has fenced the earlier
+     * streams. Batches below that number were stored and keep their numbers. All other batches were not stored and will
+     * be renumbered.
      */
     void resume(int serverNext) {
         boolean stored = true;

@@ -7,7 +7,8 @@ import java.util.OptionalInt;
 
 /**
  * Tracks the epoch of an idempotent producer. Each stream starts a new epoch, and names the epoch that it expects to
- * replace. This prevents an abandoned stream, which another node may forward late, from fencing its successor.
+ * replace. Without that check, an abandoned stream that another node forwards late could fence the producer's newer
+ * stream.
  *
  * <p>Confined to the event loop.
  */
@@ -38,7 +39,10 @@ final class ProducerEpochTracker {
         return new ProducerEpochTracker(OptionalInt.empty());
     }
 
-    /** Makes the stream's opening conditional on the server still being at the latest known epoch. */
+    /**
+     * Adds the latest known epoch to the request. The server then opens the stream only if that is still the producer's
+     * epoch.
+     */
     void follow(PublishStreamInit.Builder init) {
         attempts++;
         latest.ifPresent(init::setAfterEpoch);

@@ -23,8 +23,8 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
     private static final int QUEUED_BYTES_MAX = 1 << 20;
 
     /**
-     * The number of responses requested from gRPC. It is unlimited, because results are small and bounded by the frames
-     * in flight.
+     * The number of responses requested from gRPC. It is unlimited, because results are small and there is only one for
+     * each frame in flight.
      */
     private static final int ANSWERS_MAX = Integer.MAX_VALUE;
 
@@ -62,8 +62,8 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
     }
 
     /**
-     * Starts the call. The owner must already have stored the call, because without a connection {@link Owner#ended}
-     * runs before this method returns.
+     * Starts the call. If there is no connection, {@link Owner#ended} runs before this method returns. The owner must
+     * therefore store its reference to the call first.
      */
     void start(PublishStreamInit init) {
         call.start(this, new Metadata());

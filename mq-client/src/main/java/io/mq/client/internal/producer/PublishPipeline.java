@@ -267,8 +267,8 @@ final class PublishPipeline implements PublishSession.Owner {
         if (sender.isToRewind()) {
             MqException why = sender.rewind();
             if (why.reason().equals(Reasons.SEQUENCE_GAP)) {
-                // No earlier failure explains the gap, so open a new stream to learn which sequence number the server
-                // expects.
+                // The server reported a sequence gap, although no earlier batch failed. Open a new stream to learn
+                // which sequence number the server expects.
                 session.restart("the server expects a different sequence number from this producer");
                 return;
             }

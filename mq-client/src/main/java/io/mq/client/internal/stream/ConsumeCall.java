@@ -50,8 +50,8 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
     }
 
     /**
-     * Starts the call. The owner must already have stored the call, because without a connection {@link Owner#ended}
-     * runs before this method returns.
+     * Starts the call. If there is no connection, {@link Owner#ended} runs before this method returns. The owner must
+     * therefore store its reference to the call first.
      */
     public void start(ConsumeInit init) {
         call.start(this, new Metadata());

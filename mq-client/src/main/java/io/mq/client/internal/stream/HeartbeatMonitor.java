@@ -17,7 +17,7 @@ public final class HeartbeatMonitor {
     private long heardNanos;
 
     /**
-     * Creates a watch that is not running yet.
+     * Creates a monitor that is not running yet.
      *
      * @param stream the stream to restart if its server stops responding
      */

@@ -30,14 +30,14 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     private static final Logger LOG = System.getLogger(MqClient.class.getName());
 
     /**
-     * A warning is logged after this many consecutive failures. With the backoff, they take longer than a normal
-     * failover.
+     * A warning is logged after this many consecutive failures. A normal failover logs nothing, because it ends before
+     * this many retries have been made.
      */
     private static final int FAILURES_LOGGED_AT = 8;
 
     /**
-     * How long an abandoned call may still reach the leader. This exceeds an election, during which a node delays
-     * forwarded calls.
+     * How long after the client abandons a call that call may still reach the leader. A forwarding node holds calls
+     * back during an election, so this time is longer than an election.
      */
     private static final Duration STRAY_LIFETIME = Duration.ofSeconds(15);
 
@@ -69,8 +69,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         void interrupted();
 
         /**
-         * Returns whether a call that another node forwards to the leader should be restarted once a direct connection
-         * is available.
+         * Returns whether to restart a forwarded call once the client has a direct connection to the leader. A
+         * forwarded call reaches the leader through another node.
          */
         default boolean mindsDetours() {
             return true;
@@ -166,8 +166,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     }
 
     /**
-     * Returns whether the server ended an open call because its credentials are no longer valid. A new call may succeed
-     * with fresh credentials.
+     * Returns whether the server ended an open call because the client's credentials are no longer valid. A new call
+     * may succeed with fresh credentials.
      */
     public boolean isSignInOver(MqException why) {
         return open && why.code() == Code.UNAUTHENTICATED;
@@ -242,8 +242,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
      * Ends the current call and stops reconnecting.
      *
      * @param why the error with which {@link #firstOutcome} fails, if it has not completed yet
-     * @param inOrder true to half-close the call instead of cancelling it, which requires that no responses are
-     *     outstanding
+     * @param inOrder true to half-close the call instead of cancelling it. Pass true only if no responses are
+     *     outstanding.
      */
     public void close(MqException why, boolean inOrder) {
         C last = call;

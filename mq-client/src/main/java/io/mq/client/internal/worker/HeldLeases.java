@@ -131,8 +131,8 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Releases this message and the later messages with its key, unless they have started. They would otherwise
-     * overtake a message that is redelivered.
+     * Releases this message and the later messages with its key, except those that the listener has started. Otherwise
+     * they would be processed before an earlier message with that key is redelivered.
      */
     private void dropFrom(Lease first) {
         for (Lease lease = first; lease != null; lease = lease.successor) {
@@ -145,9 +145,10 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Releases the message if the listener has not started on it. Usually the server has already taken the message
-     * back. The exception is when the previous message's ack succeeded but its retry was refused. Without the release,
-     * this message would then wait for its lease to expire and lose an attempt.
+     * Releases the message if the listener has not started on it. The release is usually redundant, because the server
+     * has already taken the message back. It matters when the server applied the ack of the key's previous message, but
+     * refused a retry of that ack. This message is then still leased. Without the release, its lease would expire and
+     * use up an attempt.
      */
     private void drop(Lease lease) {
         if (lease.tryDrop()) {
@@ -156,7 +157,10 @@ final class HeldLeases implements Settler.Owner {
         }
     }
 
-    /** Handles a lost stream. No further message starts until its lease has been renewed. */
+    /**
+     * Handles a lost stream. From now on, a held message is passed to the listener only after its lease has been
+     * renewed.
+     */
     void interrupted() {
         long now = System.nanoTime();
         firstOfStream = arrived;

@@ -90,7 +90,9 @@ final class Lease {
         return phase == Phase.BEGUN;
     }
 
-    /** Returns true once a third of the lease has elapsed, which leaves time to retry a failed renewal. */
+    /**
+     * Returns true once a third of the lease has elapsed. Renewing that early leaves time to retry a failed renewal.
+     */
     synchronized boolean isRenewalDue(long nowNanos) {
         return endNanos - nowNanos < length.toNanos() / 3 * 2;
     }

@@ -53,8 +53,8 @@ final class ListenerThreads {
     }
 
     /**
-     * Runs the listener on a message, and then on the following messages with the same key until one is not
-     * acknowledged.
+     * Runs the listener on a message, and then on the following messages with the same key. Stops after the first
+     * message that the listener does not acknowledge.
      */
     void submit(Lease first) {
         threads.execute(() -> run(first));

@@ -26,7 +26,8 @@ import java.util.TreeSet;
 /**
  * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost. Each partition
  * has at most one frame in flight, and collects further settlements for its next frame. This keeps the settlements of a
- * key in order across retries. It also keeps a shard without a leader from delaying renewals in other shards.
+ * key in order across retries. Because each partition has its own frames, a leaderless shard does not delay renewals in
+ * other shards.
  *
  * <p>Confined to the event loop.
  */
@@ -35,7 +36,10 @@ final class Settler {
     /** The maximum number of settlements that the server accepts in one frame. */
     private static final int FRAME_SETTLEMENTS_MAX = 1000;
 
-    /** The size at which a frame is closed, so that long reasons cannot push it over the server's size limit. */
+    /**
+     * No more settlements are added to a frame of this size. Otherwise long failure reasons could push the frame over
+     * the server's size limit.
+     */
     private static final int FRAME_BYTES_MAX = 48 << 10;
 
     /** Receives the final results of settlements and renewals. Failures that will be retried are not reported. */
@@ -88,7 +92,8 @@ final class Settler {
     }
 
     /**
-     * Queues a lease. Its settlement is sent if it has one when the frame is built, and otherwise a renewal is sent.
+     * Queues a lease for the next frame. If the lease has a settlement when that frame is built, the frame carries the
+     * settlement. Otherwise the frame renews the lease.
      */
     void add(Lease lease) {
         PendingSettlements queue =

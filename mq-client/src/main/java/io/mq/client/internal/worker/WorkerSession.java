@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The client side of the queue protocol for one worker, across reconnects.
  *
- * <p>The prefetch limit is enforced through credit instead of the protocol's {@code prefetch} field. That field applies
- * to a single stream, and would make the server redeliver released messages to a worker that is closing.
+ * <p>The prefetch limit is enforced through credit instead of the protocol's {@code prefetch} field. That field does
+ * not count leases from earlier streams. It would also let the server refill a closing worker with the messages that
+ * the worker has just released.
  *
  * <p>Confined to the event loop, except for methods marked as thread-safe.
  */
@@ -39,14 +40,15 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
 
     /**
-     * The renewal interval for leases from an earlier stream. The server shortens those leases to 2 s whenever it
-     * notices that the stream has ended, which can happen at any time.
+     * The renewal interval for leases from an earlier stream. The server shortens those leases to 2 s when it notices
+     * that the earlier stream has ended. The worker cannot tell when that happens, so it renews the leases more often
+     * than every 2 s.
      */
     private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
 
     /**
-     * How often renewals are checked per lease duration. A renewal is due after a third of the lease, so it is sent
-     * before half has elapsed.
+     * How many times per lease duration the worker checks for due renewals. A renewal is due after a third of the
+     * lease, so these checks send it before half of the lease has elapsed.
      */
     private static final int CHECKS_PER_LEASE = 6;
 
@@ -105,8 +107,8 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     /**
-     * A worker keeps a forwarded call instead of reconnecting to the leader, because cancelling a call costs its
-     * in-flight messages an attempt.
+     * Returns false, so a worker keeps a call that another node forwards to the leader. Reconnecting directly would
+     * cancel the call, and each in-flight message would use up a delivery attempt.
      */
     @Override
     public boolean mindsDetours() {
@@ -241,8 +243,8 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     /**
-     * Returns whether shutdown depends on the calling thread, which would deadlock if it waited for the shutdown.
-     * Thread-safe.
+     * Returns whether the worker's shutdown needs the calling thread. Such a thread must not wait for the shutdown, or
+     * it would deadlock. Thread-safe.
      */
     public boolean needsCurrentThread() {
         return threads.isCurrent() || reports.isCurrent() || connection.loop().isCurrent();
