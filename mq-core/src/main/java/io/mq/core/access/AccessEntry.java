@@ -28,8 +28,8 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         private static final int NAME_CHARS_MAX = 250;
 
         /**
-         * Returns whether the name can be stored unchanged. The journal would replace an unpaired surrogate with '?',
-         * and replicas would then apply the change to a different entry.
+         * Returns whether the name can be stored unchanged. A name with an unpaired surrogate cannot: the journal would
+         * store '?' in its place, so replicas would apply the command to an entry with a different name.
          */
         public boolean isStorable() {
             return name.length() <= NAME_CHARS_MAX && Packer.asStored(name).equals(name);
@@ -75,7 +75,9 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         }
     }
 
-    /** A text length that always fits a stored field, whose size in bytes is a 16-bit number. */
+    /**
+     * Text of up to this many characters always fits into a stored field. A field's byte length is stored in 16 bits.
+     */
     static final int TEXT_CHARS_MAX = 20_000;
 
     /** Estimated heap size of an entry, and of each role, limit or pattern in the entry. */

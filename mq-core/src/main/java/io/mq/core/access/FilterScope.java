@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The topics to which a group's filter may be applied, namely the topics that the filter's author could consume when
- * setting it. A group has no scope if the author could consume every topic.
+ * The topics to which a group's filter may be applied. These are the topics that the user who set the filter was
+ * allowed to consume at that time. If that user could consume every topic, the group has no scope.
  */
 public record FilterScope(String group, TopicScope topics, Instant setAt) {
 

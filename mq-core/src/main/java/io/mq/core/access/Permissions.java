@@ -45,8 +45,9 @@ public final class Permissions {
     }
 
     /**
-     * Returns the matching deny rule, or null. A dead-letter topic holds copies of another topic's messages, so it
-     * inherits that topic's deny rules unless a rule allows the dead-letter topic by its exact name.
+     * Returns the matching deny rule, or null. A dead-letter topic holds copies of its source topic's messages, so it
+     * inherits the source topic's deny rules. An allow rule for the exact name of the dead-letter topic overrides the
+     * inherited rules.
      */
     private AccessRule denial(Operation operation, Kind kind, String name) {
         AccessRule own = find(denying, operation, kind, name);
@@ -100,8 +101,8 @@ public final class Permissions {
         if (find(denying, Operation.DESCRIBE, kind, name) != null) {
             return false;
         }
-        // A rule that allows any operation on a dead-letter topic by exact name also overrides an inherited denial of
-        // describe.
+        // A dead-letter topic can inherit a "deny describe" rule from its source topic. The dead-letter topic is still
+        // visible if a rule allows any operation on it by its exact name.
         boolean isHidden = deny(Operation.DESCRIBE, kind, name);
         for (Operation operation : kind.operations()) {
             if (allow(operation, kind, name) && (!isHidden || isAllowedByName(operation, name))) {
@@ -113,8 +114,8 @@ public final class Permissions {
 
     /**
      * Returns sample names for testing whether an operation is allowed on at least one resource of this kind. The
-     * samples are the patterns of the allow rules and token limits. A prefix keeps its trailing {@code *}, so that no
-     * narrower rule can match the sample.
+     * samples are the patterns of the allow rules and token limits. A prefix pattern keeps its trailing {@code *}, so
+     * that a rule for only some of the names under that prefix does not match the sample.
      */
     public List<String> examples(Kind kind) {
         return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())

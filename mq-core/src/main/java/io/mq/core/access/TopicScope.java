@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of the topics that a caller may consume, as patterns, so it also covers topics that are created later.
- * Each pattern is a name, or a prefix followed by {@code *}.
+ * The topics that a caller may consume at one point in time. The scope stores patterns, so it also covers topics that
+ * are created later. Each pattern is a name, or a prefix followed by {@code *}.
  *
  * @param limits the patterns that the caller's API token is restricted to
  */

@@ -11,8 +11,8 @@ import java.util.TreeSet;
  * A user account that is stored in mq.
  *
  * @param passwordHash created by {@link Passwords}; empty for a user who signs in only with a certificate or token
- * @param origin for an administrator created by {@code mq secure}, the id of that run, which ensures that each run is
- *     applied only once; empty for other users
+ * @param origin the id of the {@code mq secure} run that created this administrator, or empty for other users. The id
+ *     keeps a run from being applied twice.
  */
 public record User(String name, Optional<String> passwordHash, Set<String> roles, String origin) {
 

@@ -37,14 +37,18 @@ import java.util.stream.Stream;
  * <p>Only the state machine's thread changes a backlog. Any thread may read it.
  */
 public final class Backlog {
-    /** The number of the head page, which stores everything except the slots in a checkpoint. */
+    /**
+     * The page number of the head page. A checkpoint stores a backlog as pages, and the head page holds everything
+     * except the slots.
+     */
     static final long HEAD = -1;
 
     /** The heap size of an empty backlog, including its entries in the shard's maps and its serialized head page. */
     static final int EMPTY_HEAP_BYTES = 1500;
 
     /**
-     * The heap size of the five maps that a non-empty backlog may have: keys, members, leases and two kinds of notes.
+     * The heap size of the five maps that a non-empty backlog may have. They hold keys, members, leases, message
+     * attributes with a failure reason, and message attributes without one.
      */
     static final int MAPS_HEAP_BYTES = 5 * ShrinkingMap.HEAP_BYTES;
 
@@ -61,8 +65,8 @@ public final class Backlog {
     private long next;
 
     /**
-     * The log start that {@link #needing} was last called with. Together with {@link #lastNeeding}, it lets the next
-     * call resume the scan. Both are only a cache, not replicated state.
+     * The log and start offset of the last call to {@link #needing}. A call with the same arguments resumes the scan at
+     * {@link #lastNeeding}. Both fields are only a cache, and are not replicated.
      */
     private Place lastLimit;
 
@@ -73,7 +77,7 @@ public final class Backlog {
      *
      * @param allowance the number of messages that the circuit breaker allows to be leased
      * @param heldMax the {@link Granted#heldMax} of the first ready message
-     * @param isDue whether a lease, delay or TTL may have run out, or a redrive has messages to return
+     * @param isDue whether a lease, delay or TTL may have run out, or a redrive has messages to put back into the queue
      */
     public record BacklogSummary(
             long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
@@ -112,7 +116,8 @@ public final class Backlog {
 
     private void admit(Admission admission) {
         if (admission.from() > next) {
-            // A seek moved the queue back after these messages were read from the log.
+            // A seek moved the queue back after these messages were read from the log. Adding them now would skip the
+            // offsets in between.
             return;
         }
         for (Arrival arrival : admission.arrivals()) {
@@ -177,7 +182,7 @@ public final class Backlog {
     }
 
     /**
-     * Points the slots of the copied messages at their new records.
+     * Records the location of each new copy in the slot of the message that was copied.
      *
      * @param baseOffset the offset at which the command's batch was appended
      */
@@ -206,8 +211,8 @@ public final class Backlog {
     }
 
     /**
-     * Moves the queue to an offset. Messages from that offset on become unread. Earlier messages are skipped unless
-     * they are dead.
+     * Moves the queue to an offset. Messages from that offset on become unread. Before that offset, unsettled messages
+     * are skipped and dead messages are kept.
      */
     public synchronized void seek(long offset) {
         slots.all()
@@ -281,8 +286,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns whether the message's record must survive retention. Retention may delete dead letters and, as for log
-     * groups, messages that no consumer has tried.
+     * Returns whether the message's record must survive retention. Retention may delete dead letters. It may also
+     * delete messages that no consumer has tried to process, as it does for log groups.
      */
     private boolean needsRecord(Slot slot) {
         return slot.attributes().copy().isPresent()
@@ -310,8 +315,8 @@ public final class Backlog {
     }
 
     /**
-     * Drops the dead messages of a deleted dead-letter partition. Redriven messages fall back to their original
-     * records, which may still exist.
+     * Drops the dead messages whose dead letters were in a partition that has been deleted. Messages that were already
+     * redriven stay in the queue, and are read from their original records if those still exist.
      */
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
@@ -360,8 +365,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns an unread message as a blocked item if an earlier message with the same key is unsettled, and empty
-     * otherwise.
+     * Checks whether a message that the queue has not read yet would be blocked by an earlier unsettled message with
+     * the same key. Returns the message as a blocked item if so, and empty otherwise.
      */
     public synchronized Optional<Item> blocked(Arrival arrival) {
         return order.firstOf(arrival.key())
@@ -431,7 +436,10 @@ public final class Backlog {
         return job.progress();
     }
 
-    /** Returns the number of messages that would be left to redrive after adding these offsets (all, if empty). */
+    /**
+     * Returns the number of messages that would be left to redrive if these offsets were added to the redrive. An empty
+     * argument stands for all dead and parked messages.
+     */
     public synchronized int redriveRemainingWith(Optional<List<Long>> offsets) {
         return job.remainingWith(offsets);
     }

@@ -16,14 +16,15 @@ final class CircuitBreaker {
     private static final long TRIAL_MILLIS = 10_000;
 
     /**
-     * The minimum number of failed keys that trips the breaker, since fewer suggest bad messages rather than a broken
-     * consumer. A very low {@code brake_percent} lowers this minimum.
+     * The minimum number of failed keys that trips the breaker. A smaller number of failures suggests bad messages
+     * rather than a broken consumer. A very low {@code brake_percent} lowers this minimum.
      */
     private static final int FAILED_KEYS_MIN = 10;
 
     /**
-     * The number of failures that a successful trial clears. With the default settings, two successful trials reset the
-     * breaker, but a consumer that fails nine messages in ten soon trips it again.
+     * The number of recorded failures that are cleared when a trial message succeeds. With the default settings, two
+     * successful trials reset the breaker. A consumer that still fails nine messages in ten soon trips the breaker
+     * again.
      */
     private static final int FORGIVEN_BY_TRIAL = 10;
 
@@ -31,9 +32,10 @@ final class CircuitBreaker {
     private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
     /**
-     * The number of acks before the first entry of {@link #recent}, each counted as one successful key. Counting them
-     * means that a healthy queue need not track keys, and that a few consecutive bad messages do not trip the breaker.
-     * Each later outcome replaces one of these acks. Invariant: {@code earlierAcks + recent.size() <= KEYS}.
+     * The number of acks before the first entry of {@link #recent}. A queue without failures tracks no keys and only
+     * increments this counter. Each of these acks counts as one successful key, so a few consecutive bad messages do
+     * not trip the breaker. Each outcome that is added to {@code recent} decrements the counter. Invariant:
+     * {@code earlierAcks + recent.size() <= KEYS}.
      */
     private int earlierAcks;
 

@@ -6,15 +6,21 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The compact form in which a slot stores its {@link MessageAttributes}. The expiry time, dead-letter offset and copy offset are
- * stored per message, and all other fields are in a shared object. A nack, dead letter or copy therefore adds a small,
- * fixed size to a message, which can be reserved in advance.
+ * The compact form in which a slot stores its {@link MessageAttributes}. The expiry time, dead-letter offset and copy
+ * offset are stored per message, and all other fields are in a shared object. Nacking, dead-lettering or copying a
+ * message therefore needs only a small, fixed amount of memory, which can be reserved in advance.
  */
 class CompactAttributes {
-    /** The heap size without an expiry time. A message cannot gain an expiry time after it enters the backlog. */
+    /**
+     * The heap size of an instance without an expiry time. A message cannot gain an expiry time after it enters the
+     * backlog.
+     */
     static final int HEAP_BYTES = 32;
 
-    /** The shared part of the notes, in which the expiry time, dead-letter offset and copy offset are 0. */
+    /**
+     * The attributes that are shared with other messages. The per-message values (expiry time, dead-letter offset and
+     * copy offset) are 0 in this object.
+     */
     final MessageAttributes common;
 
     private final long deadLetterOffset;
@@ -45,7 +51,7 @@ class CompactAttributes {
         this.copyOffset = attributes.copy().map(Place::offset).orElse(0L);
     }
 
-    /** @param shared interns the part of the notes that messages have in common */
+    /** @param shared interns the part of the attributes that messages have in common */
     static CompactAttributes of(MessageAttributes attributes, UnaryOperator<MessageAttributes> shared) {
         MessageAttributes common = shared.apply(with(attributes, 0, 0, 0));
         return attributes.expiresAt() == Expiry.NEVER

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * The estimated heap usage of queue state, in bytes.
  *
- * @param peak the size that the state can reach without new messages, leases, failure reasons or edits
+ * @param peak the largest size to which the state can grow if no messages, leases, failure reasons or edits are added
  * @param reasons the size of the consumers' failure reasons, including their copies while a checkpoint is written
  * @param checkpoint the size of all serialized pages while a checkpoint is written or loaded
  */
@@ -19,7 +19,7 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
             + KeyOrder.KEY_HEAP_BYTES
             + CircuitBreaker.KEY_HEAP_BYTES;
 
-    /** The maximum number of additional heap bytes that the first message of a queue adds. */
+    /** The maximum heap overhead of a queue itself, in bytes. It is incurred when the queue gets its first message. */
     public static final int QUEUE_BYTES_MAX =
             Backlog.EMPTY_HEAP_BYTES + Backlog.MAPS_HEAP_BYTES + Slots.PAGE_HEAP_BYTES;
 
@@ -33,7 +33,10 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
         return new Footprint(bytes, bytes, bytes + 2L * reason.length(), 2L * reason.length());
     }
 
-    /** Returns the footprint of a checkpoint page after loading. Message keys are excluded because they span pages. */
+    /**
+     * Returns the heap that a checkpoint page will use once it is loaded. The per-key state is not counted, because
+     * messages in several pages can share a key.
+     */
     public static Footprint ofPage(long number, ByteBuffer page) {
         if (number == Backlog.HEAD) {
             // The history and the circuit breaker use several times their serialized size on the heap.

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts the messages that have left a queue by final state, and remembers the latest offset ranges that left without
- * an ack.
+ * Counts the messages that have left a queue, with one count per final state. Also remembers the latest offset ranges
+ * of messages that left without an ack.
  */
 final class History {
     private static final int RANGES_MAX = 256;

@@ -23,8 +23,8 @@ final class KeyOrder {
         int leased;
 
         /**
-         * The position of the last insertion or removal, or null. It saves a redrive from scanning the list for each
-         * message.
+         * The slot at which the last insertion or removal happened, or null. The next search starts here, so that a
+         * redrive need not scan the whole list for each message.
          */
         Slot recent;
     }
@@ -33,7 +33,8 @@ final class KeyOrder {
     KeyOrder(Slots slots) {
         this.slots = slots;
         if (slots.isEmpty()) {
-            // Fast path: an empty backlog is created for every view of a partition that the group has not read yet.
+            // This case is frequent: each query about a partition that the group has not read yet creates an empty
+            // backlog.
             return;
         }
         slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {
@@ -60,8 +61,8 @@ final class KeyOrder {
     }
 
     /**
-     * Changes the status of a slot. If the slot was leased, later messages with the same key also lose their leases,
-     * without using an attempt.
+     * Changes the status of a slot. If the slot was leased, later messages with the same key also lose their leases.
+     * Those lost leases do not count as delivery attempts.
      */
     void move(Slot slot, Status status, long time) {
         if (slot.status == Status.LEASED) {
@@ -177,8 +178,8 @@ final class KeyOrder {
     }
 
     /**
-     * Returns the slot that a blocked slot waits for. This is normally the oldest slot of the key. If a redrive made
-     * the blocked slot itself the oldest, it waits for a later slot that is leased.
+     * Returns the slot that a blocked slot waits for. This is normally the oldest slot of the key. After a redrive, the
+     * blocked slot may itself be the oldest. It then waits for a later slot of the same key that is still leased.
      */
     Slot blocker(Slot blocked) {
         Slot first = byKey.get(blocked.key).first;

@@ -33,7 +33,8 @@ final class LeaseSelection {
     }
 
     /**
-     * Adds the blocked successors of the selected messages, round-robin by key, so that no key fills the whole batch.
+     * Adds the messages that are blocked behind the selected messages. The keys take turns, so that no key fills the
+     * whole batch.
      */
     private void addSuccessors() {
         for (int i = 0; i < picked.size(); i++) {

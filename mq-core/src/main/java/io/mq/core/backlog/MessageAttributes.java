@@ -41,8 +41,8 @@ public record MessageAttributes(
     }
 
     /**
-     * Returns the notes after dead-lettering. The reason and any unedited copy are dropped, because the dead letter now
-     * holds both.
+     * Returns the attributes after dead-lettering. The dead letter now holds the failure reason and the content, so the
+     * reason is dropped here. The reference to a copy is dropped too, unless the message was edited.
      */
     MessageAttributes deadLettered(Place place) {
         Optional<Place> edit = copy.filter(any -> isEdited);
@@ -81,9 +81,9 @@ public record MessageAttributes(
     }
 
     /**
-     * Returns the notes after a redrive. The content falls back to the dead letter, because retention may have deleted
-     * the original record. The expiry is cleared, because the operator wants the message delivered regardless of its
-     * TTL.
+     * Returns the attributes after a redrive. Retention may have deleted the original record, so a message without a
+     * copy is read from its dead letter. The expiry is cleared, because the operator wants the message delivered
+     * regardless of its TTL.
      */
     MessageAttributes revived() {
         return new MessageAttributes(

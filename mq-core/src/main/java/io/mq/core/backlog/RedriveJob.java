@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Tracks which dead and parked messages of a partition are to be redriven, and limits the rate. Messages return in
- * offset order, which preserves the order per key.
+ * Tracks which dead and parked messages of a partition are to be redriven, and limits the rate. Messages return to the
+ * queue in offset order, which preserves the order per key.
  */
 final class RedriveJob {
-    /** The maximum idle time that the rate limiter makes up for with a burst. */
+    /** After an idle period, the rate limiter allows a burst of at most this much time's worth of messages. */
     private static final long BURST_NANOS = 1_000_000_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -37,7 +37,7 @@ final class RedriveJob {
     /** The time between two redriven messages of this partition. */
     private long intervalNanos = 1;
 
-    /** The time up to which the rate limiter's allowance has been used. */
+    /** The time from which the rate limiter counts. Each full interval since then allows one message to be redriven. */
     private long usedUntilNanos;
 
     RedriveJob(Slots slots) {
@@ -88,7 +88,10 @@ final class RedriveJob {
         return intervalNanos / 1000 * (command.queue().partition().partition() * 618L % 1000);
     }
 
-    /** Returns the number of messages that would be left to redrive after adding these offsets (all, if empty). */
+    /**
+     * Returns the number of messages that would be left to redrive if these offsets were added to the redrive. An empty
+     * argument stands for all dead and parked messages.
+     */
     int remainingWith(Optional<List<Long>> offsets) {
         if (offsets.isEmpty()) {
             return Stream.of(Status.values())
@@ -120,7 +123,10 @@ final class RedriveJob {
         return state == State.RUNNING ? unusedNanos(now) / intervalNanos : 0;
     }
 
-    /** Returns the rate limiter's unused time, capped at one burst plus just under one interval. */
+    /**
+     * Returns the elapsed time that the rate limiter has not yet spent on messages. The result is capped just below the
+     * burst time plus one interval.
+     */
     private long unusedNanos(long now) {
         return Math.min(now * NANOS_PER_MILLI - usedUntilNanos, BURST_NANOS + intervalNanos - 1);
     }

@@ -4,7 +4,10 @@ package io.mq.core.backlog;
 public record RedriveProgress(State state, long redriven, long remaining) {
     public static final RedriveProgress NONE = new RedriveProgress(State.NONE, 0, 0);
 
-    /** The state of a redrive, stored by ordinal. Across partitions, the state with the highest ordinal wins. */
+    /**
+     * The state of a redrive, stored by ordinal. If the partitions are in different states, the state with the highest
+     * ordinal is reported.
+     */
     public enum State {
         NONE,
         FINISHED,

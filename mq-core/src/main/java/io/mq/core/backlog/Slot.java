@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The mutable state of an unsettled or dead message in a queue. Change the status, time, hold and notes only through
- * {@link Slots}, which keeps counts of them.
+ * The mutable state of an unsettled or dead message in a queue. Change the status, time, hold and attributes only
+ * through {@link Slots}, which keeps counts of them.
  */
 final class Slot {
     static final long NO_KEY = 0;
@@ -47,7 +47,7 @@ final class Slot {
     /** The current lease, or the last lease if that expired. Null otherwise. */
     Hold hold;
 
-    /** Null if the message has no notes. */
+    /** Null if the message has no attributes. */
     CompactAttributes compactNotes;
 
     /** The next slot with the same key, or null if there is none. */
@@ -96,9 +96,9 @@ final class Slot {
     }
 
     /**
-     * Returns the maximum number of messages that a consumer may hold along with this message, itself included. Any
-     * message of an expired lease may have crashed its consumer. To isolate a poison message, the limit halves with
-     * each expiry, and is 1 on the last attempt.
+     * Returns the maximum number of messages that a consumer may hold in total while it holds this message. When a
+     * lease expires, any message that the consumer held may have crashed it. To isolate such a poison message, the
+     * limit halves with each expiry, and is 1 on the last attempt.
      */
     int heldMax(RetryPolicy retries) {
         if (hold == null) {

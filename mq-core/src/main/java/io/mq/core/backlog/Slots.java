@@ -27,7 +27,10 @@ final class Slots {
     /** The heap size of an empty page, including its entry in {@link #changed}. */
     static final int PAGE_HEAP_BYTES = 300;
 
-    /** The estimated serialized size of a slot. The same estimate is used for its notes, excluding the reason. */
+    /**
+     * The estimated serialized size of a slot. The same estimate is used for a slot's attributes, excluding the failure
+     * reason.
+     */
     private static final int PACKED_BYTES = 24;
 
     private static final int STATUSES = Status.values().length;
@@ -152,8 +155,8 @@ final class Slots {
     }
 
     /**
-     * Sets the lease of a slot. This does not mark the page as changed, so the caller must also make another change to
-     * the slot.
+     * Sets the lease of a slot. This method does not mark the slot's page for the next checkpoint. The caller must
+     * therefore also change the slot through a method that marks the page.
      *
      * @param hold the lease, or null to clear it
      */
@@ -245,7 +248,8 @@ final class Slots {
     }
 
     /**
-     * Returns the due slots in offset order. The caller must change or remove each slot, or later calls may miss it.
+     * Returns the slots whose lease, delay or TTL has run out, in offset order. The caller must change or remove each
+     * returned slot, because later calls may not return it again.
      */
     List<Slot> takeDue(long now) {
         List<Slot> due = new ArrayList<>();
@@ -275,8 +279,9 @@ final class Slots {
     }
 
     /**
-     * Returns the heap usage of the slots. The peak assumes that every slot gains notes, that the circuit breaker
-     * tracks as many keys as it can, and that every dead message is redriven and needs an entry for its key again.
+     * Returns the heap usage of the slots. The peak figure assumes the worst case: every slot gains attributes, the
+     * circuit breaker tracks as many keys as it can, and every dead message is redriven. A redriven message needs
+     * memory to track its key again.
      */
     Footprint footprint() {
         long used = (long) size * Slot.HEAP_BYTES
@@ -288,7 +293,7 @@ final class Slots {
         long growth = (long) (size - withNotes) * CompactAttributes.HEAP_BYTES
                 + (long) Math.min(size, CircuitBreaker.KEYS) * CircuitBreaker.KEY_HEAP_BYTES
                 + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
-        // A serialized page repeats a shared reason for each slot.
+        // Slots share equal failure reasons on the heap, but a serialized page stores the reason once per slot.
         long packedReasons = 2 * reasonChars;
         return new Footprint(
                 used,
@@ -316,7 +321,10 @@ final class Slots {
         return taken;
     }
 
-    /** Returns the numbers of all pages that a checkpoint may contain, including pages deleted since then. */
+    /**
+     * Returns the numbers of all pages that a checkpoint may contain, including pages deleted since the last
+     * checkpoint.
+     */
     Stream<Long> pageNumbers() {
         return Stream.concat(pages.keySet().stream(), changed.stream());
     }

@@ -84,8 +84,8 @@ final class Transitions {
     }
 
     /**
-     * Returns whether a settlement is valid for the slot. An expired lease can still ack until the message is leased
-     * again, so that work that finished late is not repeated.
+     * Returns whether a settlement is valid for the slot. A worker whose lease has expired can still ack the message
+     * until the message is leased again. This avoids repeating work that finished late.
      */
     private static boolean applies(MessageSettlement settlement, Slot slot) {
         boolean isNewest = slot.hold != null && slot.hold.lease().id() == settlement.leaseId();
@@ -151,7 +151,8 @@ final class Transitions {
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
-        // Retried messages have a lower limit, to leave space for the more important reasons of permanent failures.
+        // The reasons for permanent failures matter most, so the reason for a retry is stored only while the queue is
+        // well below its limit on reason text.
         boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
         slots.note(slot, slot.attributes().failed(cause, hasRoom ? reason : ""));
         return status.shown();

@@ -4,8 +4,8 @@ import io.mq.core.message.TopicKey;
 import java.nio.ByteBuffer;
 
 /**
- * Adds a topic's wrapped encryption key to a shard. If the shard already has the key, the command replaces the wrapped
- * form. Returns whether the shard already had the key.
+ * Adds a topic's wrapped encryption key to a shard. If the shard already has the key, the command replaces the stored
+ * wrapped bytes. Returns whether the shard already had the key.
  */
 public record AddTopicKeyCommand(TopicKey key) implements Command<Boolean> {
 

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Registers a producer epoch, assigned by the catalog shard, in another shard. That shard then refuses batches from
- * earlier epochs. The command is refused if the shard already knows a later epoch.
+ * Tells a shard about a producer epoch that the catalog shard has assigned. The receiving shard then refuses batches
+ * from earlier epochs. The command is refused if the shard already knows a later epoch.
  *
  * @param topicId the topic to which the producer will publish
  */

@@ -4,9 +4,9 @@ import io.mq.core.message.PartitionId;
 import java.nio.ByteBuffer;
 
 /**
- * Advances a log's start offset, which deletes older messages. Retention journals its decision, so that a replay or a
- * replica with a different clock deletes the same messages. Messages that a queue group still needs, and pending
- * scheduled messages, are kept.
+ * Advances a log's start offset, which deletes older messages. The command carries the offset that retention chose, so
+ * a journal replay or a replica deletes the same messages regardless of its clock. Messages that a queue group still
+ * needs, and pending scheduled messages, are kept.
  *
  * @param logStart the first offset to keep; ignored if it is before the current start offset
  */

@@ -32,7 +32,10 @@ public enum CommandType {
     ADOPT_PRODUCER(16, AdoptProducerCommand.class, AdoptProducerCommand::read),
     BARRIER(17, BarrierCommand.class, source -> new BarrierCommand()),
     OPEN_PRODUCER_AFTER(18, OpenProducerCommand.class, OpenProducerCommand::readWithAfter),
-    /** Introduced with {@link FeatureLevels#LEVELS}, but allowed at the first level, which could otherwise never be raised. */
+    /**
+     * This command was introduced with {@link FeatureLevels#LEVELS}. It is nevertheless allowed at the first level,
+     * because a shard could otherwise never leave that level.
+     */
     RAISE_LEVEL(19, FeatureLevels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
     PUT_ACCESS_ENTRY(20, FeatureLevels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
     DELETE_ACCESS_ENTRY(21, FeatureLevels.SECURITY, DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read),
@@ -69,7 +72,7 @@ public enum CommandType {
     private final int level;
     private final Class<? extends Command<?>> command;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The readers are stateless.
+    @SuppressWarnings("ImmutableEnumChecker") // The functions that decode commands are stateless.
     private final Function<ByteBuffer, ? extends Command<?>> reader;
 
     /** Creates a type that is allowed at every feature level. */

@@ -6,8 +6,8 @@ import io.mq.core.message.Unpacker;
 import java.util.Optional;
 
 /**
- * Compares and sets a consumer group's settings, creating the group's record if necessary. Returns whether the settings
- * were stored.
+ * Replaces a consumer group's settings with a compare-and-set, and creates the group's record if necessary. Returns
+ * whether the settings were stored.
  *
  * @param expected the expected current settings; if they were changed concurrently, the command does nothing
  */

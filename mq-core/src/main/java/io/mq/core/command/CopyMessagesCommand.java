@@ -13,7 +13,7 @@ import java.util.List;
  * to dead-letter messages, to edit them, and to preserve them beyond retention.
  *
  * <p>Returns false and does nothing if any message has changed since the submitter read it. With {@link Purpose#KEEP},
- * a single unchanged message is enough for the command to succeed.
+ * however, the command succeeds as long as at least one message is unchanged.
  *
  * @param batch the copies, with one record per source
  */

@@ -7,7 +7,8 @@ import java.time.Instant;
  * Deletes a consumer group's record but keeps its offsets. Does nothing if the group has settings. Returns whether the
  * record was deleted.
  *
- * @param createdAt the creation time of the record to delete; protects a newer group with the same name
+ * @param createdAt the creation time of the record to delete, so that a newer group with the same name is not deleted
+ *     by mistake
  */
 public record DeleteGroupRecordCommand(String group, Instant createdAt) implements Command<Boolean> {
 

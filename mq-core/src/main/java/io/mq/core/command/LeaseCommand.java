@@ -8,16 +8,16 @@ import io.mq.core.message.Unpacker;
 import java.util.List;
 
 /**
- * Leases a queue's messages to workers. The command first admits new messages from the log and ends expired leases and
- * delays. It then leases ready messages, and returns a list of them for each {@link LeaseDemand}. With an empty {@code wants}
- * list, the command only brings the queue up to date.
+ * Leases a queue's messages to workers. The command first adds new messages from the log to the backlog, and ends
+ * expired leases and delays. It then leases ready messages, and returns a list of them for each {@link LeaseDemand}. If
+ * {@code demands} is empty, the command only brings the queue up to date.
  */
 public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands)
         implements PackedCommand<List<List<LeaseCommand.Granted>>> {
 
     /**
-     * The metadata of new messages in an offset range. The submitter reads it from the log, so that applying the
-     * command needs no disk access. Offsets that the queue has already admitted are ignored.
+     * The metadata of new messages in an offset range. The submitting node reads the metadata from the log, so that
+     * applying the command needs no disk access. Offsets that the queue has already admitted are ignored.
      *
      * @param to the end of the range, exclusive
      * @param arrivals the messages in the range that pass the group's filter
@@ -54,7 +54,8 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * A group member's request for messages.
      *
      * @param held the number of messages already leased to the member
-     * @param isNewBatch whether these messages start a new delivery batch, so the first may exceed {@code bytesMax}
+     * @param isNewBatch whether these messages start a new delivery batch; if so, the first message may exceed
+     *     {@code bytesMax}
      * @param takesKeyRuns whether the member may lease several messages with the same key at once
      */
     public record LeaseDemand(
@@ -64,8 +65,8 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * A message that has been leased to a member.
      *
      * @param content the location of the message's record
-     * @param heldMax the maximum number of messages that the member may hold while it holds this message; reduced after
-     *     a lease expires, to isolate a message that crashes its worker
+     * @param heldMax the maximum number of messages that the member may hold while it holds this message. The limit is
+     *     reduced after a lease expires, to isolate a message that crashes its worker
      * @param isAlone whether the message must be delivered in a batch of its own
      */
     public record Granted(

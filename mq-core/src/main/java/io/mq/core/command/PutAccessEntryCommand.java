@@ -10,8 +10,8 @@ import java.util.Optional;
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
 
     /**
-     * The largest entry that is safe for mq 0.3.0, whose checkpoint allows 32,000 bytes. The margin is for a user's
-     * password hash, which a separate command may add.
+     * The largest entry that mq 0.3.0 can safely store. The checkpoint of that version allows 32,000 bytes per entry.
+     * The remaining bytes are left for a user's password hash, which a separate command may add.
      */
     private static final int SMALL_BYTES_MAX = 31_700;
 

@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * @param offsets the messages to select, or empty to select all
  * @param perSecond the rate of the whole job, shared among its partitions in proportion to their message counts
- * @param jobMessages the job's remaining messages in all partitions, including those that this command selects
+ * @param jobMessages the number of messages that the job still has to redrive in all partitions, including those that
+ *     this command selects
  */
 public record RedriveCommand(
         QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond, int jobMessages)

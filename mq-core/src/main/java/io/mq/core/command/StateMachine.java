@@ -7,8 +7,8 @@ import java.util.Set;
  * The state machine to which a journal applies its commands, in journal order.
  *
  * <h2>Durability</h2>
- * A command is durable before it is applied, so its effects need no fsync. Appends are the exception. Their effects
- * stay invisible until {@link #reveal}, so they may be applied first and made durable afterwards, using
+ * A command is durable before it is applied, so its effects need no fsync. Appends are the exception: appended batches
+ * stay invisible until {@link #reveal}, so an append may be applied first and made durable afterwards, using
  * {@link #forceIntoSegments}.
  *
  * <h2>Threads</h2>

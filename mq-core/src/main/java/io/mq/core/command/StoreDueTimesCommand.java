@@ -6,8 +6,8 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 
 /**
- * Moves the due times of a full page of scheduled messages from the heap into their side log. Returns false and does
- * nothing if those due times are no longer on the heap.
+ * Frees heap by writing the due times of a full page of the delay index to the side log that holds the page's scheduled
+ * messages. Returns false and does nothing if those due times are no longer on the heap.
  */
 public record StoreDueTimesCommand(PartitionId log, long page, RecordBatch batch) implements PackedCommand<Boolean> {
 

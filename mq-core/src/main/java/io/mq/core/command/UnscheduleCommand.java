@@ -12,7 +12,7 @@ import java.util.Optional;
  * Publishes or cancels scheduled messages. Returns false and does nothing if any of the messages is no longer pending.
  *
  * @param batch the messages to append to the partition, or empty to cancel them
- * @param pages the updated earliest due times of the index pages that the submitter read from disk
+ * @param pages the new earliest due time of each delay index page that the submitting node read from disk
  */
 public record UnscheduleCommand(
         PartitionId partition, List<Place> messages, Optional<RecordBatch> batch, List<NextDue> pages)

@@ -30,7 +30,8 @@ import java.util.function.IntFunction;
  * from the requested offset on are cached.
  *
  * <p>The cache has three tiers, chosen by a piece's distance from the requested offset. Each tier evicts its oldest
- * pieces. With few readers, each has 2 MiB cached ahead. With many readers, only the distant pieces are evicted early.
+ * pieces. With few readers, the next 2 MiB stay cached for each reader. With many readers, only the distant pieces are
+ * evicted early.
  *
  * <p>Thread-safe. Reads may block on the disk.
  */
@@ -43,15 +44,18 @@ public final class BatchCache {
     private static final int SMALL_BYTES_MAX = 128 << 10;
 
     /**
-     * The maximum decompressed size of the batches in one read, unless the caller asks for more or the first batch is
-     * larger.
+     * The maximum total decompressed size of the batches in one read. A read exceeds this size only if the caller asks
+     * for more, or if the first batch alone is larger.
      */
     private static final int DECOMPRESSED_BYTES_MAX = 512 << 10;
 
     /** Batches above this size are split one at a time, because splitting needs twice the batch's size in memory. */
     private static final int CONCURRENT_BYTES_MAX = 1 << 20;
 
-    /** How far back a backward reader loads. This is half of what one split caches, because record sizes vary. */
+    /**
+     * The number of bytes before its offset that are prefetched for a reader that moves backward. Record sizes vary, so
+     * the start can only be estimated. The value is therefore only half of what splitting a batch caches.
+     */
     private static final int BACKWARD_BYTES = 1 << 20;
 
     /** The heap overhead of one cached piece. */
@@ -181,7 +185,7 @@ public final class BatchCache {
         try {
             records = batch.records();
         } catch (InvalidBatchException e) {
-            // The caller will hit the same error, report it and skip the batch.
+            // Return the malformed batch unsplit. The caller will hit the same error, report it and skip the batch.
             return stored;
         }
         RecordBatch first = null;

@@ -16,13 +16,17 @@ import java.util.List;
  * Removes filtered and expired records from stored batches. The records of a batch must have consecutive offsets, so
  * each run of remaining records becomes a new batch. A batch that loses no records is left unchanged.
  *
- * <p>If there is neither a filter nor a topic TTL, batches that the log knows to have no TTL headers are not decoded.
+ * <p>If there is neither a filter nor a topic TTL, a batch is not decoded if it is already known to contain no TTL
+ * headers.
  *
  * <p>An instance processes one slice, on one thread.
  */
 public final class BatchCutter {
 
-    /** The number of record bytes examined before the thread is yielded. A larger batch is still examined in full. */
+    /**
+     * The number of record bytes to examine before giving the thread to other readers. A single larger batch is still
+     * examined in full.
+     */
     static final int EXAMINED_BYTES_MAX = 256 << 10;
 
     /** Like {@link #EXAMINED_BYTES_MAX}, for the cheaper scan that looks only for TTL headers. */

@@ -19,8 +19,8 @@ public final class BatchRecords {
     private BatchRecords() {}
 
     /**
-     * Returns the encoded records of a batch. Returns an empty list if the producer sent malformed data with a valid
-     * checksum. Such a batch can never be delivered, so its offsets are skipped.
+     * Returns the encoded records of a batch. Returns an empty list if the batch has a valid checksum but its producer
+     * encoded the records incorrectly. Such a batch can never be delivered, so its offsets are skipped.
      */
     static List<ByteBuffer> asStored(Topic topic, PartitionId partition, RecordBatch batch) {
         try {

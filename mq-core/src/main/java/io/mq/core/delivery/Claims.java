@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 final class Claims {
 
     /**
-     * The coordinator stops waiting for members when none has rejoined for this long. All members discover a new
-     * coordinator at about the same time.
+     * The coordinator stops waiting for members when none has rejoined for this long. A short wait is enough, because
+     * all members discover a new coordinator at about the same time.
      */
     static final Duration WAIT = Duration.ofSeconds(2);
 
@@ -32,7 +32,7 @@ final class Claims {
 
     private final Map<Integer, Claim> byPartition = new HashMap<>();
 
-    /** The partitions that no member has claimed yet during the wait. */
+    /** The partitions that no rejoining member has claimed yet, while the coordinator is waiting for members. */
     private final Set<Integer> awaited = new HashSet<>();
 
     private long waitEndNanos;

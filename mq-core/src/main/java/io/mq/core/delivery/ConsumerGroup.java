@@ -14,9 +14,8 @@ import java.util.Set;
 
 /**
  * The members and partition assignment of one consumer group in one topic. A partition moves in two steps. First it is
- * revoked from its owner, which keeps reading its other partitions. Only after the last message has been sent to that
- * owner does the next owner start, at the committed offset. A partition is not assigned until the group has an offset
- * in it.
+ * revoked from its owner, which keeps reading its other partitions. Once the last message has been sent to the old
+ * owner, the new owner starts at the committed offset. A partition is not assigned until the group has an offset in it.
  *
  * <p>Not thread-safe; guarded by {@link ConsumerGroups}.
  */
@@ -67,8 +66,8 @@ final class ConsumerGroup {
     private Topic topic;
 
     /**
-     * The partitions in which the group is known to have an offset. Cleared when the last member leaves, because the
-     * offsets can then be deleted.
+     * The partitions in which the group is known to have an offset. The set is cleared when the last member leaves,
+     * because the offsets of an empty group can be deleted.
      */
     private final Set<Integer> begun = new HashSet<>();
 
@@ -93,9 +92,7 @@ final class ConsumerGroup {
     /** The partitions that are being revoked from their owners. */
     private final Set<Integer> revoking = new HashSet<>();
 
-    /**
-     * The partitions whose current reader is outdated, for example by a seek, and that have not been reassigned yet.
-     */
+    /** The partitions that are waiting to be reassigned because their reader is outdated, for example after a seek. */
     private final Set<Integer> moved = new HashSet<>();
 
     /** The stored generation of each partition's owner. */
@@ -213,8 +210,8 @@ final class ConsumerGroup {
             if (claims.areAwaited() || claims.has(partition)) {
                 rebalance();
             } else {
-                // Reuse the target assignment. One join may move hundreds of partitions, and a rebalance for each would
-                // take quadratic time.
+                // Reuse the target assignment. One join may move hundreds of partitions, and a rebalance for each
+                // partition would take quadratic time.
                 grant(wanted.get(partition), partition);
             }
         }
@@ -272,8 +269,8 @@ final class ConsumerGroup {
     }
 
     /**
-     * Assigns each unowned partition to the rejoining member that claims its latest generation. No new generation needs
-     * to be stored for this.
+     * Gives each unowned partition back to the rejoining member that was reading it, provided that the member has the
+     * partition's latest generation. The member keeps that generation, so nothing needs to be stored.
      */
     private void honourClaims() {
         for (int partition : begun) {
@@ -291,8 +288,8 @@ final class ConsumerGroup {
     }
 
     /**
-     * Restarts a partition if a previous coordinator has stored a newer generation. The current owner could otherwise
-     * neither read nor commit.
+     * Revokes and reassigns a partition if a previous coordinator has stored a generation newer than the owner's. With
+     * its outdated generation, the owner can neither read nor commit.
      */
     void restartIfOutdated(int partition) {
         if (owners.containsKey(partition)

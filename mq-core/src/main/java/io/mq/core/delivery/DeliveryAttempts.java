@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Counts how often each message of a partition has been sent to a log group. Each owner of the partition receives one
- * contiguous offset range, so only one range per owner is stored, and nothing per message. Committed ranges are
- * dropped, and all counts are lost when the node restarts.
+ * contiguous offset range, so this class stores one range per owner instead of a count per message. Committed ranges
+ * are dropped, and all counts are lost when the node restarts.
  *
  * <p>Not thread-safe: only the partition's current owner uses it.
  */
@@ -27,7 +27,7 @@ public final class DeliveryAttempts {
 
     public DeliveryAttempts() {}
 
-    /** Continues counting from the ranges that the group coordinator recorded. */
+    /** Creates an instance from the offset ranges that the group coordinator recorded as sent to previous owners. */
     DeliveryAttempts(List<Run> runs) {
         earlier.addAll(runs);
     }
@@ -60,7 +60,7 @@ public final class DeliveryAttempts {
         return of(offset);
     }
 
-    /** Returns the attempt number, starting at 1, of delivering an offset to the current owner. */
+    /** Returns which delivery attempt it is when the current owner receives this offset. The first attempt is 1. */
     int of(long offset) {
         int attempt = 1;
         for (Run run : earlier) {

@@ -25,8 +25,8 @@ public sealed interface DeliveryRole {
     /**
      * The node only sends messages, through a {@link FetchSession}, for the partitions that the consumer requests.
      *
-     * @param shard the shard that must hold all these partitions and that this node must lead; empty to read from any
-     *     replica on this node
+     * @param shard if present, all requested partitions must be in this shard, and this node must be its leader. If
+     *     empty, the messages are read from any replica on this node.
      */
     record FetchServing(OptionalInt shard) implements DeliveryRole {}
 
@@ -34,7 +34,8 @@ public sealed interface DeliveryRole {
      * The state reported by a member that lost its group coordinator and kept reading.
      *
      * @param held the generation of each partition that the member is reading
-     * @param yields if true, the rejoin fails when a member with the same id exists, instead of fencing that member
+     * @param yields decides what happens if a member with the same id exists: if true, the rejoin fails; if false, the
+     *     existing member is fenced
      */
     record Rejoin(Map<Integer, Long> held, boolean yields) {}
 }

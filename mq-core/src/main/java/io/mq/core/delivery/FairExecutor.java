@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Shares the delivery threads between readers with small and large backlogs. There is one FIFO queue for each power of
- * two of the backlog, and the queues take turns. With a single queue, a reader that is one message behind would wait
- * until each of thousands of readers that are catching up has had its turn.
+ * Shares the delivery threads between readers with small and large backlogs. Readers are grouped by backlog size (1
+ * message, 2 to 3, 4 to 7, and so on). Each size class has a FIFO queue, and the queues take turns. With a single
+ * queue, a reader that is one message behind could wait behind thousands of readers that are catching up.
  *
  * <p>Thread-safe.
  */
@@ -39,7 +39,7 @@ public final class FairExecutor implements Executor {
 
     @Override
     public synchronized void execute(Runnable task) {
-        // The pool is called first, so that a task that it rejects is not queued.
+        // Call the pool before queuing the task, so that nothing stays queued if the pool rejects the call.
         pool.execute(() -> next().run());
         long backlog = task instanceof CatchUp catchUp ? catchUp.backlog() : 0;
         Queue<Runnable> queue = queues.get(Long.SIZE - Long.numberOfLeadingZeros(backlog));

@@ -32,8 +32,8 @@ public final class FetchSession {
     private final Supplier<CompletableFuture<Void>> catchUp;
 
     /**
-     * Completes when all start and stop requests so far have reached the subscription. Chaining on it keeps them in
-     * order.
+     * Completes when all start and stop requests so far have reached the subscription. Each new request is chained to
+     * this future, which keeps the requests in order.
      */
     private CompletableFuture<Void> orders = CompletableFuture.completedFuture(null);
 
@@ -86,8 +86,9 @@ public final class FetchSession {
     }
 
     /**
-     * Returns whether the request agrees with this node's state. This node may lag behind the coordinator and not know
-     * yet that a partition was added, or that the group was deleted and its generations restarted.
+     * Returns whether the request agrees with this node's state. The two can disagree while this node lags behind the
+     * coordinator. For example, a partition may have just been added, or the group may have just been deleted, which
+     * resets its generations.
      */
     private boolean isAsKnown(PartitionFetch order) {
         Topic known = present();

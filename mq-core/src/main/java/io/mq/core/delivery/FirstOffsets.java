@@ -52,8 +52,8 @@ public final class FirstOffsets {
     /** Returns the start offset for each {@linkplain #missing missing} partition. May block on the disk. */
     public Map<PartitionId, Long> find() throws IOException {
         Set<PartitionId> missing = missing();
-        // A group starts in all partitions at once. If only some lack an offset, they were added later and must be read
-        // from the beginning.
+        // A new group gets offsets in all partitions at once. If only some partitions lack an offset, those partitions
+        // were added later and must be read from the beginning.
         StartPosition from = missing.size() == topic.partitions() ? start : StartPosition.EARLIEST;
         Map<PartitionId, Long> offsets = new TreeMap<>();
         for (PartitionId partition : missing) {

@@ -9,8 +9,8 @@ import java.util.List;
 public interface MessageSubscriber extends Subscriber {
 
     /**
-     * The size of one read: large enough to amortize its cost over small messages, and small enough that unsent data
-     * wastes little.
+     * The size of one read. It is large enough to spread the cost of a read over many small messages. It is small
+     * enough that little is wasted if the subscriber accepts only part of the data.
      */
     int READ_BYTES = 64 << 10;
 

@@ -47,8 +47,9 @@ final class PartitionReader implements SubscriberAssignment {
     private volatile long position;
 
     /**
-     * The end offset of the last batches sent, or initially the start offset. The next response reports this as its
-     * start, even if filtered records were skipped in between, so that a client can detect where a seek took effect.
+     * The offset that follows the last batches sent; initially the start offset. The next response reports this offset
+     * as its start, even if filtered records were skipped in between. Responses are thus contiguous, so a client can
+     * recognize a seek by a jump in the offsets.
      */
     private long sentUpTo;
 
@@ -128,7 +129,7 @@ final class PartitionReader implements SubscriberAssignment {
         return position >= log.end() || isOutdated.getAsBoolean();
     }
 
-    /** Sets a condition that stops this reader from sending while it is true. */
+    /** Sets a condition that marks this reader as outdated. While the condition is true, the reader sends nothing. */
     PartitionReader until(BooleanSupplier outdated) {
         isOutdated = outdated;
         return this;
@@ -183,7 +184,7 @@ final class PartitionReader implements SubscriberAssignment {
                     : log.read(cursor, bytesMax, buffers);
             return send(slice, deliveryFilter, subscriber, context);
         } catch (OffsetOutOfRangeException e) {
-            // Retention has deleted the reader's position, so continue at the new log start.
+            // Retention has deleted the messages at the reader's position, so continue at the new log start.
             cursor.moveTo(e.start());
             position = e.start();
             sentUpTo = e.start();
@@ -194,8 +195,8 @@ final class PartitionReader implements SubscriberAssignment {
     /**
      * Sends as much from the tail cache as the subscriber accepts. Never blocks on the disk.
      *
-     * @return the number of messages sent or skipped; empty if the next batch is not cached, or needs filtering or
-     *     splitting, which may take too long for an I/O thread
+     * @return the number of messages sent or skipped. Empty if the next batch is not cached. Also empty if the batch
+     *     needs filtering or splitting, which may take too long for an I/O thread.
      * @throws IOException if stored data fails its checksum
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {

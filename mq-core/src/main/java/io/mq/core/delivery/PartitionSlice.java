@@ -34,7 +34,10 @@ public record PartitionSlice(
      */
     public record Taken(long nextOffset, int messages, long bytes, int unreadable) {}
 
-    /** Returns the fewest leading batches that contain the given number of messages, and at least one batch. */
+    /**
+     * Returns the shortest prefix of this slice that has at least the given number of messages, or the whole slice if
+     * it has fewer. The prefix consists of whole batches, and has at least one batch.
+     */
     public PartitionSlice upTo(long messages) {
         long rest = messages + recordsBefore();
         int batches = 0;

@@ -15,7 +15,10 @@ public final class ReadBuffers implements IntFunction<ByteBuffer> {
     /** The maximum size of a reused buffer. Only single large messages need more, and they get a temporary buffer. */
     private static final int BYTES_MAX = 1 << 20;
 
-    /** The buffers are softly referenced, because hundreds of threads may be waiting to read a large batch. */
+    /**
+     * The buffers are softly referenced, so that the GC can reclaim them. Hundreds of threads, each with its own
+     * buffer, may be waiting to read a large batch.
+     */
     private final ThreadLocal<SoftReference<ByteBuffer>> buffers =
             ThreadLocal.withInitial(() -> new SoftReference<>(null));
 

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 
 /**
  * Keeps late commits from undoing a seek. A consumer that is still processing messages from before a backward seek may
- * commit a high offset. Commits only move forward, so that commit would cut the replay short. Until the replay reaches
- * the log end at the time of the seek, the group may therefore commit only offsets that it has been sent since the
- * seek.
+ * commit a high offset. Commits only move forward, so that commit would cut the replay short. After a seek, the group
+ * may therefore commit only offsets that have been delivered again. This fence is removed when the replay reaches the
+ * offset at which the log ended at the time of the seek.
  *
  * <p>Fences are held only in memory, because a restart also ends all subscriptions. Not thread-safe, except for
  * {@link #isRaised}; guarded by {@link ConsumerGroups}.

@@ -30,8 +30,8 @@ public final class SliceDecryptor {
     }
 
     /**
-     * Returns a slice with all encrypted batches decrypted. Batch sizes change, so compute file positions from the
-     * original slice.
+     * Returns a slice with all encrypted batches decrypted. Decryption changes the batch sizes, so compute file
+     * positions from the original slice.
      *
      * @param log the log that the slice was read from
      * @param buffers supplies an empty heap buffer of a given size; not called if no batch is encrypted

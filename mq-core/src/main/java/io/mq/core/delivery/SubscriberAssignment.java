@@ -21,8 +21,8 @@ public interface SubscriberAssignment {
     List<DeliveryAttempts.Run> earlier();
 
     /**
-     * Records that fetch sessions have sent an {@link Assignee} all messages below this offset. May be called by one
-     * thread at a time, until the partition is released.
+     * Records that an {@link Assignee} has been sent all messages below this offset through its fetch sessions. May be
+     * called by one thread at a time, until the partition is released.
      */
     void fetchedUpTo(long nextOffset);
 }

@@ -46,10 +46,16 @@ public final class Subscription {
      */
     private static final int SOCKET_RUN_MESSAGES_MAX = 64;
 
-    /** This many subscriptions can each have a full run without a noticeable delay for the last one. */
+    /**
+     * Up to this many active subscriptions can take full turns on the pool's threads without noticeably delaying each
+     * other.
+     */
     private static final int UNCROWDED_SUBSCRIPTIONS_MAX = 32;
 
-    /** While more are active, a subscription with a larger backlog waits for its turn in the {@link FairExecutor}. */
+    /**
+     * A subscription with more unsent messages than this waits for its turn in the {@link FairExecutor}. The rule
+     * applies only while more than {@code UNCROWDED_SUBSCRIPTIONS_MAX} subscriptions are active.
+     */
     private static final int IMMEDIATE_BACKLOG_MAX = 8;
 
     private static final int IDLE = 0;
@@ -83,7 +89,7 @@ public final class Subscription {
     private volatile Runnable permissionCheck = () -> {};
 
     /**
-     * The start of the period in which the subscriber has not been ready and has accepted nothing, or {@link #READY}.
+     * The time since which the subscriber has been unable to accept messages, or {@link #READY} if it is not blocked.
      */
     private final AtomicLong blockedSinceNanos = new AtomicLong(READY);
 
@@ -205,8 +211,9 @@ public final class Subscription {
     }
 
     /**
-     * Returns how long the subscriber has accepted nothing although messages and send memory were available, or 0 if it
-     * is not stalled. Must be called periodically, because those two conditions are sampled only by this call.
+     * Returns how long the subscriber has been stalled, or 0 if it is not. A subscriber is stalled if it accepts
+     * nothing although messages are waiting and the node has memory to send them. Must be called periodically, because
+     * only this method checks for waiting messages and free memory.
      */
     long stalledNanos() {
         long since = blockedSinceNanos.get();
@@ -267,7 +274,10 @@ public final class Subscription {
         }
     }
 
-    /** @param isFirst whether this run follows a signal, so that it was not queued by its backlog */
+    /**
+     * @param isFirst true for the first run after a wake-up, which has not yet waited for a turn according to its
+     *     backlog
+     */
     private void runInPool(boolean isFirst) {
         run(() -> {
             runControls();

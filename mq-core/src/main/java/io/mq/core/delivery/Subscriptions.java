@@ -44,8 +44,8 @@ public final class Subscriptions {
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
 
     /**
-     * The number of subscriptions that send messages. Assignment-only subscriptions are counted separately, so that a
-     * consumer with both kinds counts only once towards the limit.
+     * The number of subscriptions that send messages. Subscriptions that only assign partitions are counted separately.
+     * A consumer that has one subscription of each kind therefore counts only once towards the limit.
      */
     private final AtomicInteger sending = new AtomicInteger();
 
@@ -163,7 +163,8 @@ public final class Subscriptions {
             throw e;
         }
         if (!live.containsKey(subscription)) {
-            // The subscription ended before it joined the group, so its attempt to leave had no effect.
+            // The subscription ended before the join completed, when there was no member to remove yet. Remove the
+            // member now.
             groups.leave(request.group(), topic, member.get());
         }
         catchUp(topic, request, subscription);

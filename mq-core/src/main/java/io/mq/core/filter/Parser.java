@@ -91,8 +91,8 @@ final class Parser {
     }
 
     /**
-     * Builds an OR ({@code decisive} is true) or an AND (false) with three-valued logic. One operand with the decisive
-     * value determines the result, even if other operands are unknown.
+     * Builds an OR or an AND with three-valued logic. {@code decisive} is true for OR and false for AND. One operand
+     * with that value determines the result, even if other operands are unknown.
      */
     private static Expression decidedBy(boolean decisive, List<Expression> parts) {
         return message -> {

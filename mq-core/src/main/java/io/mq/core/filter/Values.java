@@ -16,7 +16,8 @@ final class Values {
     private static final Pattern NUMBER = Pattern.compile("[+-]?" + DECIMAL);
 
     /**
-     * Longer strings are not parsed as numbers, to bound the cost per message. This far exceeds a double's precision.
+     * Longer strings are not parsed as numbers, to bound the cost per message. The limit allows far more digits than a
+     * double can represent.
      */
     private static final int NUMBER_LENGTH_MAX = 64;
 

@@ -32,8 +32,9 @@ public record Placement(List<List<Part>> partitions) {
 
     /**
      * Returns a placement for {@code count} partitions. Existing partitions keep their shards. New partitions are
-     * assigned round-robin, starting at a shard derived from the topic id so that single-partition topics are spread
-     * too. This rule must not change, because it also locates topics that were stored without a placement.
+     * assigned round-robin. The first shard depends on the topic id, so that single-partition topics do not all land in
+     * one shard. This rule must not change, because it also determines the shards of topics that were stored without a
+     * placement.
      */
     Placement resized(int count, int topicId, int shards) {
         if (count == partitions.size()) {

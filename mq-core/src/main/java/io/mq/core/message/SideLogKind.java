@@ -5,11 +5,14 @@ import java.util.Arrays;
 
 /**
  * The kinds of side log that a partition can have. A side log is in the partition's shard and is encrypted with the
- * topic's key. Scheduled messages are split by delay, so that a message due next year does not keep the segments of
- * short-delay messages on disk. Stored by ordinal.
+ * topic's key. Scheduled messages go to different side logs depending on their delay. Otherwise one message due next
+ * year would prevent the deletion of segments full of short-delay messages. Stored by ordinal.
  */
 public enum SideLogKind {
-    /** Holds edited messages, and copies of messages that queue groups still need after retention deletes them. */
+    /**
+     * Holds edited messages. Also holds copies of messages that queue groups still need, so that retention can delete
+     * the originals.
+     */
     KEPT(Duration.ZERO),
     MINUTE(Duration.ofMinutes(1)),
     HOUR(Duration.ofHours(1)),

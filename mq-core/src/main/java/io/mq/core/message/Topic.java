@@ -69,9 +69,9 @@ public record Topic(
     }
 
     /**
-     * Returns the partition of this dead-letter topic that receives the dead letters of a partition of {@code origin}.
-     * The two must be in the same shard, and the partition with the same number is preferred. The result may be empty
-     * until {@link #mirroring} has added the missing partitions.
+     * Called on a dead-letter topic. Returns the partition that receives the dead letters from the given partition of
+     * {@code origin}. Both partitions must be in the same shard, and the partition with the same number is preferred.
+     * The result may be empty until {@link #mirroring} has added the missing partitions.
      */
     public Optional<PartitionId> counterpart(Topic origin, int partition) {
         return partition >= partitions
@@ -82,7 +82,10 @@ public record Topic(
                         .findFirst();
     }
 
-    /** Returns a copy with enough partitions to have a {@link #counterpart} for each partition of {@code origin}. */
+    /**
+     * Returns a copy of this dead-letter topic with enough partitions to have a {@link #counterpart} for each partition
+     * of {@code origin}.
+     */
     public Topic mirroring(Topic origin) {
         List<Integer> held = new ArrayList<>();
         for (int i = 0; i < Math.max(partitions, origin.partitions); i++) {

@@ -9,7 +9,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The per-topic configuration overrides. An empty setting follows the broker's default, even if that changes later.
+ * The per-topic configuration overrides. An empty setting follows the broker's default, even if the default changes
+ * later.
  *
  * @param retention the minimum time that a message is kept, in whole milliseconds; {@link #FOREVER} for no limit
  * @param retentionBytes the minimum number of stored bytes that each partition keeps; {@link #UNLIMITED} for no limit

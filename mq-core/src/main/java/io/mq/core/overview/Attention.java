@@ -15,10 +15,10 @@ import java.util.Optional;
 
 /** Evaluates a sample and lists the problems that need an operator's attention. */
 public final class Attention {
-    /** Lag of this age is reported as information. A consumer restart normally takes less time. */
+    /** A group that is this far behind is reported at info severity. A consumer restart normally takes less time. */
     private static final Duration LAG_NOTED = Duration.ofMinutes(1);
 
-    /** Lag of this age is reported as a warning. A deployment normally takes less time. */
+    /** A group that is this far behind is reported as a warning. A deployment normally takes less time. */
     private static final Duration LAG_WARNED = Duration.ofMinutes(5);
 
     private final Sample sample;

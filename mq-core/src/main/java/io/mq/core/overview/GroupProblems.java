@@ -3,7 +3,10 @@ package io.mq.core.overview;
 import java.util.Collection;
 import java.util.List;
 
-/** Filters a group's problem messages by topic. Each such message names its topic in the form {@code topic 'NAME'}. */
+/**
+ * Filters the descriptions of a group's problems by topic. A description names its topic in the form
+ * {@code topic 'NAME'}.
+ */
 public final class GroupProblems {
 
     private GroupProblems() {}

@@ -10,8 +10,8 @@ public record Lag(long messages, long ageMillis, long oldestMillis) {
     public static final Lag NONE = new Lag(0, 0, Long.MAX_VALUE);
 
     /**
-     * Lag younger than this always counts as steady. A group that keeps up commits about this often, and its lag
-     * fluctuates between commits.
+     * The lag trend is always "steady" for a group that is less than this far behind. A group that keeps up commits
+     * about this often, and its lag fluctuates between commits.
      */
     private static final long KEEPING_UP_MILLIS = 5_000;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The statistics that only one node has and that it sends to the other nodes. New fields must be appended to the
- * encoding, for compatibility between versions.
+ * The local statistics that a node sends to the other nodes. For compatibility between versions, new fields must be
+ * added at the end of the encoding.
  *
  * @param traffic the message counts on that node since its startup, by topic id
  * @param groups the groups that the node coordinates and that have members or problems

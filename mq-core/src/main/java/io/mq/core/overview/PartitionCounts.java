@@ -51,7 +51,7 @@ final class PartitionCounts {
     }
 
     /**
-     * Returns this snapshot's reading of the same partition as {@code later}, for computing a trend. Returns
+     * Looks up the partition of {@code later} in this earlier snapshot, so that a trend can be computed. Returns
      * {@code later} itself if the position and lag are unchanged.
      */
     Optional<PartitionReading> find(String group, PartitionReading later) {
@@ -69,8 +69,8 @@ final class PartitionCounts {
     }
 
     /**
-     * Passes the number of messages consumed since {@code before} to the action, for each partition that is in both
-     * snapshots and has advanced.
+     * Calls the action for each partition in which a group has advanced since {@code before}, with the number of
+     * messages consumed. Partitions that are missing from either snapshot are ignored.
      */
     void forEachAdvance(PartitionCounts before, ObjLongConsumer<Counts.Key> action) {
         rows.forEach((key, row) -> {

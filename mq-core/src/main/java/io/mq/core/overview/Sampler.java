@@ -31,14 +31,14 @@ public final class Sampler {
     private static final Duration CLUSTER_BEAT = Duration.ofSeconds(5);
 
     /**
-     * Samples with at most this many topic and group partitions are not cached, because taking one costs no more than
-     * handling the request.
+     * A sample that covers at most this many partitions, counted over all topics and groups, is not cached. Taking such
+     * a small sample costs no more than handling the request.
      */
     private static final int ALWAYS_FRESH_MAX = 500;
 
     /**
-     * How long a large sample is cached, per partition in it. This is several hundred times the cost of sampling a
-     * partition.
+     * A large sample is cached for this duration multiplied by its number of partitions. That is several hundred times
+     * as long as it takes to collect the sample.
      */
     private static final Duration REUSE_PER_PARTITION = Duration.ofMillis(2);
 
@@ -54,8 +54,8 @@ public final class Sampler {
     private Counts atStep;
 
     /**
-     * The counts at the step before the latest one. Trends are computed against these, so they cover between one and
-     * two steps.
+     * The counts at the second most recent timeline step. Trends are computed against these counts, so a trend covers
+     * between one and two steps.
      */
     private Counts atStepBefore;
 

@@ -110,8 +110,8 @@ final class Copier {
                 if (purpose == Purpose.EDIT) {
                     throw e;
                 }
-                // A damaged message that no consumer has tried is dropped, like any untried message under retention.
-                // Other damaged messages wait for an operator.
+                // Retention may delete messages that no consumer has tried to process, so such a message is dropped if
+                // it is damaged. Other damaged messages are kept until an operator handles them.
                 if (DamageReport.isParkedAsDamaged(item)
                         && item.attempts() == 0
                         && item.attributes().copy().isEmpty()) {
@@ -146,7 +146,7 @@ final class Copier {
      * forever.
      */
     private CompletableFuture<Boolean> giveUp(Topic topic, QueueId queue, List<Item> items) {
-        // Look the messages up again, because a record may be missing only because it has been copied elsewhere.
+        // Look the messages up again. A record that seemed to be missing may have just been copied to a new location.
         Optional<Backlog> present =
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
         List<MessageSettlement> skips = items.stream()

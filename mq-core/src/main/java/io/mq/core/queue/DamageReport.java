@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /** Describes damaged queued and scheduled messages, and how an operator can fix them. Never reads the disk. */
 final class DamageReport {
     /**
-     * The reason stored when the broker parks a damaged message. It identifies such messages on other nodes and after a
-     * restart.
+     * The reason stored when the broker parks a damaged message. Other nodes, and this node after a restart, recognize
+     * damaged messages by this text.
      */
     private static final String PARKED_REASON = "damaged on disk";
 

@@ -52,8 +52,9 @@ final class DeadLetterDeletion {
                         deadLetters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
         backlogs.forEach(this::requireNoRedrive);
-        // If the first copy fails, nothing has been deleted yet. The truncation then drops the dead messages, so that
-        // no more can be redriven. The second copy saves the messages that were redriven in between.
+        // Copy the redriven messages first, so that nothing has been deleted if copying fails. Then truncate the
+        // dead-letter logs, which drops the dead messages and so prevents further redrives. Finally, copy the messages
+        // that were redriven between those two steps.
         return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
     }
 
@@ -77,8 +78,8 @@ final class DeadLetterDeletion {
     }
 
     /**
-     * Copies batches until a step changes nothing. A rejected copy does not end the loop by itself, because retention
-     * may have invalidated that batch while other records remain.
+     * Copies batches of records until none remain or no progress is made. A rejected copy command does not end the loop
+     * by itself: retention may have invalidated only that batch, and other records may still need copying.
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);

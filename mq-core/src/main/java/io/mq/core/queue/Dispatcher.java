@@ -37,7 +37,8 @@ import java.util.stream.Collectors;
 /**
  * Distributes the messages of one topic among the members of a queue group that are waiting on this node. The
  * dispatcher only proposes lease commands, and the state machine decides who gets which message, so several nodes can
- * safely dispatch at once. Each partition has at most one command in flight, shared by the members that have credit.
+ * safely dispatch at once. Each partition has at most one lease command in flight, and that command can serve several
+ * members.
  *
  * <p>Thread-safe: all work is serialized through {@link SerialQueueExecutor}.
  */
@@ -46,8 +47,8 @@ final class Dispatcher {
     private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
 
     /**
-     * With more blocked messages than this, key ordering frees only a few messages at a time, so they are spread evenly
-     * over the members.
+     * If a partition has more blocked messages than this, only a few messages become ready at a time. The dispatcher
+     * then spreads the ready messages evenly over the members instead of filling batches.
      */
     private static final int BLOCKED_FEW = 100;
 
@@ -69,8 +70,8 @@ final class Dispatcher {
         OptionalLong failedAt = OptionalLong.empty();
 
         /**
-         * The time since which the partition's first ready message has waited for a member that holds few enough
-         * messages (poison message isolation).
+         * The time since which the partition's first ready message has been waiting for a suitable member. A suspected
+         * poison message may go only to a member that holds few other messages.
          */
         OptionalLong crowdedSince = OptionalLong.empty();
     }
@@ -79,7 +80,8 @@ final class Dispatcher {
      * The messages that one partition has available for leasing.
      *
      * @param unread the number of additional messages that the queue may read ahead from the log
-     * @param fairShare the number of waiting messages per member, including those for later commands; at least 1
+     * @param fairShare the number of waiting messages per member, including messages that only later lease commands
+     *     will cover; at least 1
      */
     private record Offer(QueueId queue, Source source, BacklogSummary outlook, int unread, int fairShare) {
         int messages() {
@@ -138,8 +140,8 @@ final class Dispatcher {
     private void step() {
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
-            // Do nothing: {@link Dispatchers} is about to end the members, and knows whether the topic was deleted or
-            // is being replaced.
+            // The topic is gone from this node. Leave it to {@link Dispatchers} to end the members, because only that
+            // class knows whether the topic was deleted or is being replaced.
             return;
         }
         topic = present.get();
@@ -155,7 +157,8 @@ final class Dispatcher {
     }
 
     /**
-     * Proposes leases for the waiting members. Returns whether a partition with a command in flight has more messages.
+     * Proposes leases for the waiting members. Returns true if more messages may be available soon, from a partition
+     * that is busy with a lease command.
      */
     private boolean serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
@@ -177,8 +180,8 @@ final class Dispatcher {
     }
 
     /**
-     * Returns the partitions that have work, in round-robin order, except that those whose next message needs the
-     * strictest isolation come first.
+     * Returns the partitions that have work, in round-robin order. However, a partition comes first if its next message
+     * is a suspected poison message. Among such partitions, the lowest {@code heldMax} comes first.
      */
     private List<Offer> offers(RetryPolicy retries) {
         long now = context.now();
@@ -214,9 +217,9 @@ final class Dispatcher {
     }
 
     /**
-     * Chooses the members that share an offer and removes them from {@code hungry}. Sending a batch costs as much as
-     * dozens of messages, so if the backlog is large enough for all members, a few members get full batches and the
-     * others are served by later commands.
+     * Chooses the members that share a partition's available messages, and removes them from {@code hungry}. The
+     * overhead of one batch equals the cost of dozens of messages, so full batches are preferred. If there are enough
+     * messages for all members, a few members get full batches now, and later commands serve the others.
      */
     private List<MemberCredit> choose(Offer offer, List<MemberCredit> hungry, GroupSettings settings) {
         List<MemberCredit> fitting = new ArrayList<>();
@@ -234,9 +237,9 @@ final class Dispatcher {
             hungry.removeAll(new HashSet<>(fitting));
             return fitting;
         }
-        // Every member holds too many messages to receive this possible poison message. Reserve the least loaded member
-        // and let it drain. Stop waiting after one lease duration: messages held that long have evidently not crashed
-        // the consumer.
+        // The next message is a suspected poison message, and every member holds too many messages to receive it. Give
+        // the least loaded member nothing new until it has settled enough messages. Wait at most one lease duration,
+        // because messages held that long have evidently not crashed the consumer.
         MemberCredit nearest = Collections.min(hungry, Comparator.comparingInt(MemberCredit::held));
         hungry.remove(nearest);
         long since = offer.source.crowdedSince.orElse(nanoTime());
@@ -347,8 +350,8 @@ final class Dispatcher {
     }
 
     /**
-     * Releases leases that may have been granted by a command with an unknown outcome. No consumer received these
-     * messages, so otherwise they would wait for the lease to expire and lose an attempt.
+     * Releases the leases that a command with an unknown outcome may have granted. No consumer received those messages.
+     * Without the release, each message would stay leased until the lease expires, and would lose an attempt.
      */
     private void releaseUndelivered(QueueId queue, Set<Lease> leases) {
         context.state()

@@ -40,8 +40,9 @@ final class DueMessages {
     private final long now;
 
     /**
-     * The cursors by due time. On a tie, the side log for longer delays comes first: it has the lower id, and its
-     * messages were scheduled earlier.
+     * The page cursors, ordered by due time. If two messages are due at the same time, the message with the longer
+     * delay was scheduled earlier and must come first. Ordering by log id achieves this, because side logs for longer
+     * delays have lower ids.
      */
     private final PriorityQueue<Cursor> earliestFirst =
             new PriorityQueue<>(Comparator.<Cursor>comparingLong(Cursor::dueAt)
@@ -150,8 +151,9 @@ final class DueMessages {
                     .orElse(cursor.page.dueTimes());
             cursor.dueTimes = DelayIndex.unpackNumbers(new Unpacker(packed.duplicate()));
         } catch (BrokerException e) {
-            // The due times are unreadable, so use an upper bound. They were written after the messages, so no message
-            // is due later than that write plus the side log's maximum delay.
+            // The record with the page's due times is unreadable, so assume the latest possible due time. That record
+            // was appended after the messages, so no message is due later than the record's append time plus the side
+            // log's maximum delay.
             long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
                     + SideLogKind.of(cursor.page.log()).delayMax().toMillis();
             cursor.dueTimes = new long[cursor.page.waiting().length()];
@@ -172,8 +174,8 @@ final class DueMessages {
         try {
             stored = context.records().find(place);
         } catch (BrokerException e) {
-            // Skip the damaged messages in this step's copy of the page only. They stay scheduled until they are
-            // cancelled or the file is restored.
+            // Skip the damaged messages for now, by removing them from the local copy of the page. They stay scheduled
+            // until they are cancelled or the file is restored.
             long damaged = damageAt(place, e).end() - place.offset();
             BitSet waiting = cursor.page.waiting();
             waiting.clear(cursor.position, (int) Math.min(waiting.length(), cursor.position + damaged));

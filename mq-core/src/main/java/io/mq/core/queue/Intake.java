@@ -101,8 +101,8 @@ final class Intake {
     }
 
     /**
-     * Returns the backlog entry for a damaged record. The key and size are unknown, so the message blocks no others. It
-     * is parked when it is leased.
+     * Returns the backlog entry for a damaged record. The key and size are unknown, so the message blocks no others.
+     * The broker parks the message when it tries to deliver it.
      */
     private Arrival damagedArrival(Place place) {
         long appendedAt = records.damaged()

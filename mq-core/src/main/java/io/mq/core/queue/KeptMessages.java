@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads messages that retention has deleted from a partition, but of which queue groups still hold copies. Its methods
- * may block on disk reads.
+ * Reads the copies that queue groups hold of messages that retention has deleted from a partition. The methods may
+ * block on disk reads.
  */
 public final class KeptMessages {
     /** The statuses to include. Dead-lettered messages are excluded, because they are in the dead-letter topic. */
@@ -74,7 +74,10 @@ public final class KeptMessages {
         return new Page(topic, partition, start, log.end(), messages);
     }
 
-    /** Returns the lowest offsets in the range that any backlog still holds, each mapped to those backlogs. */
+    /**
+     * Returns the lowest offsets in the range that are still in a backlog. Each offset maps to the backlogs that
+     * contain it.
+     */
     private NavigableMap<Long, List<Backlog>> holders(long fromInclusive, long toExclusive) {
         NavigableMap<Long, List<Backlog>> holders = new TreeMap<>();
         for (String group : context.state().queueGroups()) {

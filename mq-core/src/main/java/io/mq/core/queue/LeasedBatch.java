@@ -72,7 +72,7 @@ public final class LeasedBatch {
         });
     }
 
-    /** Returns undelivered messages to the queue without using an attempt. */
+    /** Returns undelivered messages to the queue without counting a delivery attempt. */
     public void release() {
         shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released()));
     }
@@ -92,8 +92,8 @@ public final class LeasedBatch {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<MessageSettlement> dropped = new ArrayList<>();
-        // A message that was damaged when the queue read ahead has size 0, so the lease's byte limit did not cover it.
-        // Limit the total size of such messages here.
+        // If a message was damaged when it entered the backlog, its size was recorded as 0, so it did not count towards
+        // the lease's byte limit. Such messages may be readable again, so limit their total size here.
         long unsizedBytes = 0;
         for (Granted each : share.granted) {
             if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {

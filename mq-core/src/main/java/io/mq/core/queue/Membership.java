@@ -29,7 +29,10 @@ public final class Membership extends Member {
      */
     private static final int BYTES_MAX = 128 << 10;
 
-    /** The lease time left after a disconnect. It is long enough for the worker to reconnect and renew its leases. */
+    /**
+     * After a disconnect, a worker's leases are shortened to this duration. It is long enough for the worker to
+     * reconnect and renew them.
+     */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final Worker worker;
@@ -40,8 +43,8 @@ public final class Membership extends Member {
     private final Set<Integer> partitions = new HashSet<>();
 
     /**
-     * The possible poison messages that this member may hold. Each limits how many messages the member can hold in
-     * total.
+     * The suspected poison messages that were leased to this member and may still be unsettled. Each such message
+     * limits how many messages the member can hold in total.
      */
     private final List<Suspect> suspects = new ArrayList<>();
 
@@ -79,8 +82,8 @@ public final class Membership extends Member {
 
     public void leave(LeaveReason leaveReason) {
         dispatcher.remove(this, topic -> {
-            // Do not shorten the leases if the worker has reconnected. A dead connection may be detected long after
-            // that.
+            // A dead connection may be detected long after the worker has reconnected. In that case, do not shorten the
+            // worker's leases.
             if (leaveReason == LeaveReason.FINISHED
                     || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(partition ->

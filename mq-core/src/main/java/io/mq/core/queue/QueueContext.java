@@ -48,7 +48,8 @@ record QueueContext(
     static final int BYTES_MAX = 512 << 10;
 
     /**
-     * The heap reserved for one step to read, decode and re-encode its records. A single large record may exceed it.
+     * The heap reserved for one step of a background task to read, decode and re-encode its records. A single large
+     * record may exceed it.
      */
     private static final int STEP_HEAP_BYTES = 3 << 20;
 
@@ -73,16 +74,16 @@ record QueueContext(
     }
 
     /**
-     * Like {@link #read}, for a task that ends by submitting a command. The task is deferred while earlier tasks or
-     * their commands use up the background memory budget.
+     * Like {@link #read}, for a task that ends by submitting a command. If earlier tasks and their commands have used
+     * up the background memory budget, the task waits until memory is free.
      */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
         MemoryAccount.Reservation step = background.reserve(STEP_HEAP_BYTES);
         return step.granted(Runnable::run)
                 .thenComposeAsync(
                         granted -> {
-                            // Release the reservation before the result completes, because the result may depend on
-                            // another step that needs memory.
+                            // Release the reservation without waiting for the task's future. That future may depend on
+                            // another task, which needs memory from the same budget.
                             try (step) {
                                 return work.get();
                             }

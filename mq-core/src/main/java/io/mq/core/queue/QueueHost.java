@@ -37,8 +37,8 @@ public interface QueueHost {
     RecordBatch storable(Topic topic, PartitionId log, List<Record> records);
 
     /**
-     * Like {@link #storable}, for copies that allow retention to free a log. These may use the reserved disk space that
-     * publishes must leave free.
+     * Like {@link #storable}, for messages that are copied so that retention can delete the originals. These copies may
+     * use the reserved disk space that publishes must leave free.
      */
     RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
 
@@ -57,8 +57,8 @@ public interface QueueHost {
     CompletableFuture<Void> nearlyCaughtUp(Topic topic);
 
     /**
-     * Creates the group as a queue group if it does not exist, and stores its start offset in each partition of the
-     * topic that has none.
+     * Creates the group as a queue group if it does not exist. Then stores a start offset in each partition of the
+     * topic in which the group has no offset.
      */
     CompletableFuture<Void> begin(String group, Topic topic, StartPosition start);
 
@@ -71,6 +71,9 @@ public interface QueueHost {
      */
     CompletableFuture<Topic> deadLetters(Topic origin);
 
-    /** Returns the error with which this node rejects the group's streams, or empty if it is the group coordinator. */
+    /**
+     * Returns the error with which this node rejects the group's streams, or empty if this node is the group
+     * coordinator.
+     */
     Optional<BrokerException> refusalOfStreams(String group);
 }

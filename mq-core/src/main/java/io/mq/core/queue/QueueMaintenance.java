@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 public final class QueueMaintenance {
     private static final Logger LOG = System.getLogger(QueueMaintenance.class.getName());
 
-    /** The number of ready messages that a queue reads ahead of demand, to evaluate their keys, filter and expiry. */
+    /**
+     * The number of ready messages that a queue reads before workers ask for them. Reading ahead reveals which messages
+     * are blocked, filtered out or expired.
+     */
     private static final int READ_AHEAD = 1000;
 
     /**
@@ -100,8 +103,9 @@ public final class QueueMaintenance {
     }
 
     /**
-     * Starts the group in newly added partitions. Only the group coordinator does this, because other nodes cannot
-     * distinguish a new partition from a group that is being created or deleted.
+     * Stores the group's start offsets in newly added partitions. Only the group coordinator does this. Other nodes
+     * cannot tell whether an offset is missing because the partition is new, or because the group is being created or
+     * deleted.
      */
     private void widen(String group, Topic topic) {
         if (!context.state().hasBegunEverywhere(group, topic)
@@ -141,8 +145,8 @@ public final class QueueMaintenance {
         BacklogSummary summary = backlog.summary(context.now(), retries);
         int wanted = readAhead(queue, summary);
         if (wanted == 0 && !summary.isDue()) {
-            // The memory was used up while this task waited. Submit nothing, because even an empty command would create
-            // a backlog.
+            // The memory budget for queue state was used up while this task waited. Submit nothing, because even an
+            // empty command would create a backlog, which needs memory.
             return CompletableFuture.completedFuture(false);
         }
         return context.intake()
@@ -176,7 +180,10 @@ public final class QueueMaintenance {
         }
     }
 
-    /** Completes when the topic can be deleted without losing unsettled messages of another topic. */
+    /**
+     * Completes when the topic can be deleted safely. A dead-letter topic may hold the only records of redriven
+     * messages, and those records are copied first.
+     */
     public CompletableFuture<Void> prepareDeletion(Topic topic) {
         return DeadLetterDeletion.prepare(context, topic);
     }

@@ -176,7 +176,10 @@ public final class QueueOperations {
         return redrive(topicName, group, request, false);
     }
 
-    /** @param continues whether a start request adds to the previous job even if that job has finished */
+    /**
+     * @param continues if true, a start request adds its messages to the previous redrive job, even if that job has
+     *     finished
+     */
     CompletableFuture<RedriveProgress> redrive(
             String topicName, String group, RedriveRequest request, boolean continues) {
         return context.upToDate(group, topicName)

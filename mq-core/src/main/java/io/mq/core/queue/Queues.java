@@ -130,8 +130,8 @@ public final class Queues {
     }
 
     /**
-     * Acknowledges only the message at {@code nextOffset - 1}, regardless of which consumer holds it. Like an offset
-     * commit, this is idempotent.
+     * Handles an offset commit for a queue group. It acknowledges only the message at {@code nextOffset - 1},
+     * regardless of which consumer holds that message. Idempotent.
      */
     public CompletableFuture<Void> commit(Topic topic, QueueId queue, long nextOffset) {
         long offset = nextOffset - 1;
@@ -161,8 +161,8 @@ public final class Queues {
     }
 
     /**
-     * Describes the damaged messages that cannot be delivered to a group: its queued messages, if it is a queue group,
-     * and the topic's scheduled messages.
+     * Describes the damaged messages that cannot be delivered to a group. The result covers the topic's scheduled
+     * messages and, for a queue group, the group's queued messages.
      */
     public List<String> damage(String group, Topic topic) {
         Stream<String> queued = context.state().settings(group).isQueue()

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 /** Groups consumers' settlements by partition and submits them as commands. Thread-safe and non-blocking. */
 final class Settler {
     /**
-     * A command is submitted once its reasons exceed this many characters, so that it fits into the smallest journal.
+     * A command takes no more settlements once their failure reasons exceed this many characters in total. The command
+     * then fits into a journal of the smallest allowed size.
      */
     private static final int REASON_CHARS_MAX = 100_000;
 

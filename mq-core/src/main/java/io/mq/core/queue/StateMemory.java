@@ -8,11 +8,11 @@ import io.mq.core.state.StateView;
 
 /**
  * Keeps the state of all queues and scheduled messages within 1.5 times {@code mq.queues.state-bytes-max}. Applying a
- * command cannot fail for lack of memory, so the proposer checks this budget first. Settlements are never rejected: the
- * memory that they may add is reserved when a message enters the backlog, as part of the
- * {@linkplain Footprint#peak peak} footprint.
+ * command must not fail for lack of memory, so the node that proposes a command checks this budget first. Settlements
+ * are never rejected, because their memory is reserved when a message enters the backlog. The
+ * {@linkplain Footprint#peak peak} footprint is the current usage plus this reserve.
  *
- * <p>The constants are percentages of that setting. Thread-safe and non-blocking.
+ * <p>The constants are percentages of {@code mq.queues.state-bytes-max}. Thread-safe and non-blocking.
  */
 public final class StateMemory {
     /**
@@ -21,35 +21,42 @@ public final class StateMemory {
     private static final int READ_AHEAD_PERCENT = 50;
 
     /**
-     * The peak footprint at which queues stop admitting messages. With only plain messages, actual usage reaches the
-     * configured limit first, at a peak of 142 %.
+     * Queues stop adding messages to their backlogs when the peak footprint reaches this percentage of the limit. They
+     * also stop when actual usage reaches the limit. For messages without attributes, that happens first, at a peak
+     * footprint of 142 %.
      */
     private static final int ADMISSION_PERCENT = 146;
 
     /**
-     * Up to this peak footprint, each partition may still admit messages until it has {@link #OPEN_ASSURED} unsettled.
+     * Until the peak footprint reaches this percentage of the limit, each backlog may still grow to
+     * {@link #OPEN_ASSURED} unsettled messages.
      */
     private static final int ASSURED_PERCENT = 148;
 
     /**
-     * The peak footprint at which failure reasons are dropped and edits are rejected. The remainder is kept for leases.
+     * When the peak footprint reaches this percentage of the limit, new failure reasons are dropped and edits are
+     * rejected. The remaining memory is kept for leases.
      */
     private static final int OPTIONAL_PERCENT = 149;
 
     /**
-     * Above this peak footprint, each partition is limited to one lease at a time, so that workers can still drain it.
+     * When the peak footprint reaches this percentage of the limit, each partition grants only one lease at a time.
+     * Leasing never stops entirely, because workers must settle messages to free memory.
      */
     private static final int FULL_PERCENT = 150;
 
     /**
-     * The limit on failure reasons when a message is retried. It leaves space for the more important reasons of dead
-     * and parked messages.
+     * The failure reason of a retried message is stored only while all reasons together fit into this percentage of the
+     * limit. This leaves space for the more important reasons of dead and parked messages.
      */
     private static final int RETRY_REASONS_PERCENT = 25;
 
     private static final int REASONS_PERCENT = 50;
 
-    /** The limit for scheduled messages, which allows about 70 million with the default setting. */
+    /**
+     * The percentage of the limit that scheduled messages may use. With the default limit, it is enough for about 70
+     * million messages.
+     */
     private static final int SCHEDULED_PERCENT = 50;
 
     static final int OPEN_ASSURED = 100;
@@ -57,7 +64,10 @@ public final class StateMemory {
     private final StateView state;
     private final MemoryAccount account;
 
-    /** The last measurement plus all reservations that it may have missed. Modified only while holding {@code this}. */
+    /**
+     * The last measured footprint, plus all reservations that the measurement may have missed. Modified only while
+     * holding {@code this}.
+     */
     private volatile Footprint estimate = Footprint.NONE;
 
     /** The sum of the reservations whose commands may not have been applied yet. Guarded by {@code this}. */

@@ -91,8 +91,8 @@ final class StoredRecords {
      *     {@link DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
-        // Look the batch up twice instead of keeping a reference, so that it can be evicted while this task waits for
-        // memory.
+        // The next call may wait for memory. Hold no reference to the cached batch during that wait, so that the batch
+        // can be freed, and look it up again afterwards.
         ReadPool.admit(remembered(place).map(Batch::uncompressedSize).orElse(0));
         Optional<Batch> batch = remembered(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
@@ -167,7 +167,8 @@ final class StoredRecords {
             damaged.remove(place);
             return Optional.of(batch);
         } catch (OffsetOutOfRangeException e) {
-            // A log that is being replaced by another node's snapshot looks as if retention had emptied it.
+            // The offset is also out of range while a snapshot from another node is replacing the log. Do not mistake
+            // that for a deletion by retention.
             if (!state.log(place.log()).equals(Optional.of(log))) {
                 throw notHere();
             }
@@ -185,8 +186,8 @@ final class StoredRecords {
         try {
             return read(log, place, READ_BYTES);
         } catch (IOException e) {
-            // Retry with only the wanted batch, because the damage (a truncated file or an undecryptable batch) may
-            // come after it.
+            // The read covered several batches, and the damage (a truncated file or an undecryptable batch) may be in a
+            // later one. Retry with only the wanted batch.
             return read(log, place, 1);
         }
     }
@@ -209,7 +210,7 @@ final class StoredRecords {
             if (!batches.isEmpty() && restored > READ_BYTES) {
                 break;
             }
-            // The first batch is charged for the read buffer that all the batches share.
+            // All these batches share one read buffer. Count its size towards the first batch.
             long heapBytes = (long) batch.uncompressedSize()
                     + batch.uncompressedSize() / 16
                     + BATCH_HEAP_BYTES

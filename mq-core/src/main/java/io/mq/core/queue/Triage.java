@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
  */
 public final class Triage {
     /**
-     * The number of messages examined before the delivery thread is yielded. Each may require reading a dead letter.
+     * The number of messages to examine before giving the delivery thread to other tasks. Each message may require
+     * reading a dead letter.
      */
     private static final int STEP_MESSAGES = 128;
 

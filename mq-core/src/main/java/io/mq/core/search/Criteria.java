@@ -33,8 +33,8 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
     }
 
     /**
-     * Converts text to lower case for comparison. Both lower-case forms of the Greek sigma are unified, because the
-     * form depends on the position in a word and the search text may be only part of a word.
+     * Converts text to lower case for comparison. The Greek sigma has two lower-case forms, depending on its position
+     * in a word. The search text may be only part of a word, so both forms are mapped to one.
      */
     private static String folded(String text) {
         return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');

@@ -114,8 +114,8 @@ final class PartitionWalk {
     }
 
     /**
-     * Reads the batches at the end of the remaining range. A log can only be read forward, so this estimates the start
-     * offset, and halves the distance to the end until a read reaches the end.
+     * Reads the batches at the end of the remaining range. A log can only be read forward, so this method estimates
+     * where to start. If the read stops short of the range's end, the method tries again from half the distance.
      */
     private LogSlice lastSlice() throws IOException, OffsetOutOfRangeException {
         Optional<LogSlice> piece = context.batches().findPiece(partition, rest.to() - 1);

@@ -26,12 +26,15 @@ import java.util.function.Supplier;
  * <p>Thread-safe and non-blocking.
  */
 public final class Searches {
-    /** The maximum number of running and queued searches. With two threads, the last one completes within 16 s. */
+    /**
+     * The maximum number of running and queued searches. With two search threads, the last search in a full queue
+     * completes within 16 s.
+     */
     private static final int SEARCHES_MAX = 16;
 
     /**
-     * The maximum number of waiting tails. It is generous because the tail of a disconnected client remains until its
-     * wait time ends.
+     * The maximum number of waiting tail requests. The limit is generous, because the request of a disconnected client
+     * keeps waiting until its timeout.
      */
     private static final int TAILS_MAX = 128;
 

@@ -52,8 +52,8 @@ public final class AccessAdministration {
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
 
     /**
-     * The most tokens that users can create for themselves, counting each token limit as one more token. This amounts
-     * to about 2 MiB of heap per user.
+     * The maximum number of tokens that users can create for themselves. Each permission in a token's {@code limits}
+     * counts as one more token. The maximum amounts to about 2 MiB of heap per user.
      */
     private static final int OWN_TOKENS_MAX = 2_500;
 
@@ -233,7 +233,8 @@ public final class AccessAdministration {
     /**
      * Explains why an operation is allowed or denied. Only an administrator may query another user.
      *
-     * @param user empty for the caller, whose token limits and external roles then apply
+     * @param user the user to check, or empty for the caller. The caller's token limits and external roles are
+     *     considered only if this is empty.
      * @param operation the name of a single operation
      * @param resource in rule syntax, but without wildcards
      */

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Tracks the usage of each user on this node. Single sign-on can introduce any number of user names, so idle accounts
- * are removed, and users beyond {@link #COUNT_MAX} share one account and its quota.
+ * are removed. Once there are {@link #COUNT_MAX} accounts, all further users share one account and its quota.
  *
  * <p>Thread-safe.
  */

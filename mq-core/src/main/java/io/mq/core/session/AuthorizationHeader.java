@@ -11,7 +11,7 @@ import java.util.Locale;
 /** A parsed {@code authorization} header. See RFC 7617 (Basic) and RFC 6750 (Bearer). */
 sealed interface AuthorizationHeader {
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared, so the array component is harmless.
     record Basic(String user, char[] password) implements AuthorizationHeader {}
 
     record Bearer(String token) implements AuthorizationHeader {}

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Authorizer {
 
-    /** Allows everything. Used if authentication is off, and for anonymous callers if it is optional. */
+    /** Allows everything. Used if authentication is off, and for anonymous callers if authentication is optional. */
     static final Authorizer FREE = new Authorizer(null, null, null, null, null);
 
     /**
@@ -93,7 +93,8 @@ public final class Authorizer {
         Known current = known;
         int revision = policy.revision();
         if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
-            // The revision was read before the policy, so the next check detects any concurrent change.
+            // The revision number was read first. If the policy changes during the following reads, the next check sees
+            // a newer revision and reloads.
             Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::gone);
             current = new Known(
                     revision,

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * Counts one client connection against connection quotas. Credentials are sent with each call, so several users can
- * share a connection. It counts for each of those users, from the user's first call until the connection closes.
+ * share a connection. The connection counts against the quota of each of those users, from the user's first call until
+ * the connection closes.
  *
  * <p>Thread-safe.
  */

@@ -62,7 +62,8 @@ final class CreatedTopics {
     }
 
     private long countOthers(TopicCreator creator) {
-        // Skip topics that were deleted before their creator was recorded.
+        // Count only topics that still exist. If a topic is deleted before its creator is recorded, the creator entry
+        // is left behind.
         Stream<String> noted = broker.accessEntries().policy().topicsCreatedBy(creator.user()).stream()
                 .filter(this::exists);
         Stream<String> coming = underWay.stream()

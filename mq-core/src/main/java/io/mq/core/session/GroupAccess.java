@@ -24,16 +24,16 @@ import java.util.function.Supplier;
 
 /**
  * Checks the topic permissions that are needed to change a group. A permission on the group alone is not enough, for
- * two reasons. A filter reveals keys and headers through the group's message counts. Filters, retry settings and
- * deleting the group can also discard unprocessed messages.
+ * two reasons. First, a user could set a filter and infer keys and headers from the group's message counts. Second, a
+ * user could discard unprocessed messages by changing the filter or the retry settings, or by deleting the group.
  *
  * <p>Thread-safe and non-blocking.
  */
 final class GroupAccess {
 
     /**
-     * The age at which a filter scope without a filter may be removed. The scope is stored first, so the filter of a
-     * younger scope may still be about to be stored.
+     * The minimum age at which a filter scope is removed if its group has no filter. A scope is stored before its
+     * filter, so a younger scope may belong to a filter that is about to be stored.
      */
     private static final Duration UNUSED_SCOPE_AGE = Duration.ofMinutes(5);
 
@@ -53,8 +53,8 @@ final class GroupAccess {
     }
 
     /**
-     * Throws if the author of the group's filter could not consume the topic. Must be called before the group starts
-     * consuming a topic.
+     * Throws if the user who set the group's filter was not allowed to consume the topic at that time. Must be called
+     * before the group starts consuming a topic.
      */
     void requireFilterCovers(String group, String topic) {
         Optional<FilterScope> scope = entries.policy().filterScope(group);
@@ -113,7 +113,7 @@ final class GroupAccess {
                 .thenCompose(stored -> withinScope.get());
     }
 
-    /** @return true if the caller becomes the author of the group's filter */
+    /** @return true if the group's filter must from now on be limited to the topics that the caller may consume */
     private boolean requireAlterable(String group, GroupSettings.Change change) {
         Optional<GroupDescription> found = find(group);
         List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
@@ -127,13 +127,14 @@ final class GroupAccess {
         if (isNewFilter && !mayFilter) {
             throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");
         }
-        // With seek on the group, the caller could skip the messages of these topics anyway.
+        // New settings can discard messages. A caller with the seek permission on the group could skip those messages
+        // anyway.
         boolean maySkipAll = authorizer.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
         if (!after.equals(before) && !consumesAll && !maySkipAll) {
             throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
         }
-        // Applications resend their settings at each start. Resending the same filter must not limit it to the caller's
-        // topics if it had no scope before.
+        // Applications resend their settings at each start. If the filter is unchanged and was valid for all topics (it
+        // has no scope), do not restrict it to this caller's topics.
         return mayFilter
                 && change.filter().filter(filter -> !filter.isEmpty()).isPresent()
                 && (isNewFilter || entries.policy().filterScope(group).isPresent());

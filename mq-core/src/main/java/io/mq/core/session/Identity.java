@@ -87,8 +87,8 @@ public sealed interface Identity {
     }
 
     /**
-     * A user who signed in with a client certificate. Certificates are issued for mq's own users, so the name may be
-     * that of a user who also has a password.
+     * A user who signed in with a client certificate. Certificates are issued for mq's own users, so the identity is
+     * valid even if an mq user of that name has a password.
      */
     record Certified(String name, Instant end) implements Identity {
 
@@ -100,9 +100,9 @@ public sealed interface Identity {
     }
 
     /**
-     * A user from an external identity provider. The identity is invalid if mq has a user of the same name with a
-     * password. Withholding that user's roles would not be enough, because rules, tokens and the right to change the
-     * password are all tied to the name.
+     * A user from an external identity provider. The identity is invalid if a local mq user has the same name and a
+     * password. Withholding only the local user's roles would not be safe: the external user would still get the local
+     * user's rules and tokens, and could change the password.
      */
     record Named(String name, Set<String> roles, Instant end) implements Identity {
 

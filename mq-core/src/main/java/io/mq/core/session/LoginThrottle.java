@@ -20,7 +20,10 @@ import java.util.function.LongSupplier;
  */
 final class LoginThrottle {
 
-    /** Far longer than a password check, so that one address can use only a small share of a CPU. */
+    /**
+     * The shortest delay. It is far longer than a password check, so that one address can use only a small share of a
+     * CPU.
+     */
     private static final Duration DELAY_MIN = Duration.ofSeconds(1);
 
     private static final Duration DELAY_MAX = Duration.ofSeconds(30);
@@ -31,8 +34,8 @@ final class LoginThrottle {
     private static final int DOUBLINGS_MAX = 20;
 
     /**
-     * The quiet period after which an address's failures are cleared. It is long enough that waiting for the reset
-     * yields fewer attempts than trying once per {@link #DELAY_MAX}.
+     * The quiet period after which an address's failures are cleared. The period is so long that an attacker who waits
+     * for it gets fewer guesses than one who tries once per {@link #DELAY_MAX}.
      */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
 

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * Verifies and hashes passwords on a single dedicated thread, because each operation takes tens of milliseconds. A
- * password guessing attack can therefore delay only other sign-ins, and only until {@link LoginThrottle} throttles it.
+ * password guessing attack can therefore delay only other sign-ins, and only until {@link LoginThrottle} throttles the
+ * attacker.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -34,15 +35,17 @@ final class PasswordChecks {
     /** The capacity of the queue of password checks. A full queue drains in about two seconds. */
     private static final int WAITING_MAX = 32;
 
-    /** The most calls that may wait for a password check. Each waiting call keeps its headers in memory. */
+    /**
+     * The maximum number of calls that may wait for a password check. Each waiting call keeps its headers in memory.
+     */
     private static final int CALLS_MAX = 512;
 
     /** The retry delay, which is about the time needed to drain half of the queue. */
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
     /**
-     * The most different passwords that are checked at a time for one user and address. Programs on one machine may
-     * send both the old and the new password, but a third password suggests guessing.
+     * The maximum number of different passwords that are checked at a time for one user and address. Programs on one
+     * machine may send both the old and the new password, but a third password suggests guessing.
      */
     private static final int RIVALS_MAX = 2;
 

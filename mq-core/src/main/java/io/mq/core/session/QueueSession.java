@@ -85,7 +85,8 @@ public final class QueueSession {
     }
 
     /**
-     * Alters a log group or a queue group. Adding a topic needs the same topic permission as a first receive or a seek.
+     * Alters a log group or a queue group. Adding a topic to the group needs {@code consume} on the topic. If the
+     * caller may seek the group and sets no filter, the topic only has to be visible to the caller.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
         boolean maySeek = authorizer.allows(Operation.SEEK, Kind.GROUP, group);

@@ -85,7 +85,10 @@ public final class Session {
         return new GroupAccess(authorizer, broker, sessions.clock());
     }
 
-    /** Checks a permission now, while the call waits and before its result is delivered; see {@link WaitingCalls#guard}. */
+    /**
+     * Checks a permission at three points: now, periodically while the call waits, and before the result is delivered.
+     * See {@link WaitingCalls#guard}.
+     */
     <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         check.run();
         requireConsumeQuota();
@@ -262,8 +265,8 @@ public final class Session {
     }
 
     /**
-     * Checks the permission to publish dead letters. A consumer of a topic may publish to its dead-letter topic, unless
-     * a rule denies that.
+     * Checks the permission to publish dead letters. A consumer of a topic may publish to that topic's dead-letter
+     * topic, unless a rule denies that.
      */
     private void requireDeadLetters(String topic) {
         String deadLetters = topic + Names.DEAD_LETTER_SUFFIX;

@@ -147,8 +147,8 @@ public final class Sessions {
     }
 
     /**
-     * Authenticates a caller. The future is already complete unless a password is missing from the cache or a JWT is
-     * signed with an unknown key.
+     * Authenticates a caller. The returned future is normally already complete. It completes later if the password is
+     * not in the cache, or if a JWT is signed with an unknown key.
      *
      * @return a future that fails with {@link Reason#UNAUTHENTICATED} if the credentials are invalid, or with
      *     {@link Reason#BROKER_BUSY} if the attempt is throttled
@@ -234,8 +234,8 @@ public final class Sessions {
     }
 
     /**
-     * Binds a forwarded identity to the user's current password, so that a password change ends the call. The
-     * forwarding node does not recheck a REST call that waits on this node.
+     * Binds a forwarded identity to the user's current password, so that a password change ends the call. This is
+     * needed because the forwarding node does not recheck credentials while a forwarded REST call waits on this node.
      */
     private Identity untilNewPassword(Identity forwarded) {
         return forwarded instanceof Identity.Known known

@@ -12,8 +12,8 @@ public final class SignInMetrics {
     private static final Logger LOG = System.getLogger(SignInMetrics.class.getName());
 
     /**
-     * The most anonymous client addresses that are tracked and logged. This is enough to find the clients that still
-     * need credentials, without flooding the log.
+     * The maximum number of anonymous client addresses that are tracked and logged. This is enough to find the clients
+     * that still need credentials, without flooding the log.
      */
     private static final int ADDRESSES_MAX = 1_000;
 

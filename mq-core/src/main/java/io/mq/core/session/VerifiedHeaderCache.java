@@ -20,7 +20,10 @@ import java.util.random.RandomGenerator;
  */
 final class VerifiedHeaderCache {
 
-    /** About 10,000 credentials, or 300 JWTs with 150 groups each. A JWT that is not cached costs one signature check. */
+    /**
+     * The cache size. It holds about 10,000 credentials, or 300 JWTs with 150 groups each. A JWT that is not cached
+     * costs one signature check.
+     */
     private static final long BYTES_MAX = 4 << 20;
 
     private static final int ENTRY_BYTES = 400;

@@ -54,8 +54,8 @@ public final class AccessState implements StatePart {
     }
 
     /**
-     * Returns whether this entry is a bootstrap administrator that has already been created. A lagging node may submit
-     * the administrator again, which must not undo later changes to the password or roles.
+     * Returns whether this entry is an administrator from {@code mq secure} that has already been created. A lagging
+     * node may submit the same entry again, and that must not undo later changes to the password or roles.
      */
     private boolean isMadeAlready(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.USER) {

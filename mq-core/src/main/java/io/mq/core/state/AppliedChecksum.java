@@ -16,9 +16,10 @@ import java.util.TreeMap;
  * the same checksum at an index have applied the same entries with the same results. Once two checksums differ, they
  * stay different.
  *
- * <p>The checksum starts at the entry that raises the shard to {@link FeatureLevels#RELEASE_0_4}, or at the first entry if the
- * shard already had that level as a single node. It is saved in checkpoints and snapshots. Nodes of different versions
- * compare it, so its inputs may change only with a new feature level.
+ * <p>The checksum starts at the entry that raises the shard to {@link FeatureLevels#RELEASE_0_4}. If the shard reached
+ * that level before it became part of a cluster, the checksum starts at the first entry. The checksum is saved in
+ * checkpoints and snapshots. Nodes of different versions compare their checksums, so the inputs may change only with a
+ * new feature level.
  *
  * <p>Modified only by the state machine thread. Any thread may call {@link #samples}.
  */
@@ -33,7 +34,8 @@ public final class AppliedChecksum implements StatePart {
     private static final int SAMPLE_ENTRIES = 64;
 
     /**
-     * With 512 samples, replicas can be compared while less than 32,768 entries apart. The samples take 8 KiB to send.
+     * With 512 samples, two replicas can be compared as long as they are fewer than 32,768 entries apart. Sending the
+     * samples takes 8 KiB.
      */
     public static final int SAMPLES_MAX = 512;
 
@@ -148,8 +150,8 @@ public final class AppliedChecksum implements StatePart {
             level.keep(NUMBER, checksum);
         }
         hasChanged = false;
-        // Discard results from replaying a single node's journal before it formed a cluster. They belong to no Raft
-        // entry.
+        // A single node replays its journal before it forms a cluster. The results of those commands belong to no Raft
+        // entry, so keep them out of the checksum.
         answers = 0;
     }
 

@@ -80,8 +80,8 @@ public final class Backlogs implements StatePart, LogUser {
     }
 
     /**
-     * Returns the backlogs that may refer to records in a log. The log may be their partition, its side log or its
-     * dead-letter partition.
+     * Returns the backlogs that may refer to records in a log. A backlog can refer to its own partition, that
+     * partition's side log, and the matching dead-letter partition.
      */
     public List<Backlog> using(PartitionId log) {
         return catalog.find(log.topicId()).map(topic -> using(topic, log)).orElse(List.of());

@@ -216,8 +216,8 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
-        // Only the catalog shard assigns topic ids. Other shards advance nextId here so that hasDeleted() returns true,
-        // which allows startup to delete the topic's directory.
+        // Startup removes a topic's directory only if hasDeleted() returns true, which requires nextId to be above the
+        // topic's id. Only the catalog shard assigns ids, so the other shards must advance nextId here.
         nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);

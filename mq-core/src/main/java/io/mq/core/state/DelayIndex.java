@@ -32,8 +32,8 @@ public final class DelayIndex {
     private static final int PAGE_HEAP_BYTES = 300;
 
     /**
-     * The maximum number of pages that {@link #due} returns. It exceeds the number of pages that one command can take
-     * messages from, so no message is published ahead of an earlier message in an omitted page.
+     * The maximum number of pages that {@link #due} returns. One command cannot take messages from this many pages. The
+     * limit therefore never causes a message to be published ahead of an earlier message in a page that was left out.
      */
     private static final int DUE_PAGES_MAX = 300;
 
@@ -188,7 +188,8 @@ public final class DelayIndex {
     }
 
     /**
-     * Sets the earliest due time of a page. Used for pages whose due times are on disk, and so cannot be scanned here.
+     * Sets the earliest due time of a page. This is needed if the page's due times are on disk, because the index
+     * cannot then compute the earliest time itself.
      */
     synchronized void postpone(long number, long dueAt) {
         Page page = pages.get(number);
@@ -226,7 +227,8 @@ public final class DelayIndex {
 
     /**
      * Returns the offset of the first pending message, or {@link Long#MAX_VALUE} if there is none. A page's due times
-     * are stored after its messages, so retaining the log from this offset also retains the due times.
+     * are appended to the side log after the page's messages, so retaining the log from this offset also retains the
+     * due times.
      */
     public synchronized long firstWaiting() {
         return pages.isEmpty()

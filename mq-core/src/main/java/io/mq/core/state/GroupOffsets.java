@@ -119,7 +119,8 @@ public final class GroupOffsets implements StatePart {
         SegmentLog log = logs.require(command.partition());
         GroupOffset.Key key = new GroupOffset.Key(command.group(), command.partition());
         if (find(command.group(), command.partition()).isEmpty()) {
-            // The group was deleted after its starting offset was stored. Restart it from the beginning of the log.
+            // A partition is assigned only after the group has an offset in it, so the group must have been deleted in
+            // between. A generation cannot exist without an offset, so store a new offset at the start of the log.
             change(new GroupOffset(command.group(), command.partition(), log.start(), "", GroupOffset.NEVER));
         }
         long generation = generations.next(key, command.after());

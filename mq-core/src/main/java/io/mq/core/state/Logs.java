@@ -63,7 +63,10 @@ public final class Logs implements StatePart {
     /** Whether the last {@link #reveal()} found the disk full. */
     private volatile boolean isStalled;
 
-    /** Whether recovery is in progress, so that log files may contain batches that the replay has not reached yet. */
+    /**
+     * Whether recovery is in progress. During recovery, log files may contain batches that the replay has not reached
+     * yet.
+     */
     private boolean isRecovering = true;
 
     Logs(
@@ -169,8 +172,9 @@ public final class Logs implements StatePart {
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
-        // Notify the queues of the requested start offset, even if the log cannot advance that far yet. Otherwise a
-        // busy queue would keep leasing expired messages, and block retention indefinitely.
+        // Tell the queues the requested start offset, even if the log cannot advance that far yet, so that they drop
+        // the old messages that they do not need. Otherwise a busy queue would keep leasing messages that are past
+        // retention, and those leases would block retention indefinitely.
         long wanted = Math.min(command.logStart(), log.state().end());
         users.forEach(user -> user.truncated(command.partition(), wanted));
         log.advanceStart(Math.min(wanted, firstNeeded(command.partition())));

@@ -22,8 +22,8 @@ import java.util.OptionalLong;
 public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
 
     /**
-     * The number of recent batches remembered, and so the number that a producer may safely have in flight per
-     * partition.
+     * The number of recent batches that are remembered to detect duplicates. A producer may safely have this many
+     * batches in flight per partition.
      */
     public static final int RECENT_MAX = 16;
 

@@ -45,8 +45,8 @@ public final class ShardState implements StateMachine {
     private final DelayIndexes delayIndexes;
 
     /**
-     * The parts of the state, with the catalog first. A topic is removed from the catalog first and added to it last,
-     * so a topic in the catalog is also present in all other parts.
+     * The parts of the state, with the catalog first. The catalog is the last part to add a topic and the first to
+     * remove it. A topic that is in the catalog is therefore also present in all other parts.
      */
     private final List<StatePart> parts = new ArrayList<>();
 
@@ -70,7 +70,8 @@ public final class ShardState implements StateMachine {
                 delayIndexes,
                 producers,
                 logs,
-                // The checksum must precede the level, because it is saved in the level's table.
+                // The checksum saves its value in the feature level's checkpoint table, so the checksum must come
+                // first.
                 checksum,
                 level,
                 access,
@@ -247,7 +248,8 @@ public final class ShardState implements StateMachine {
     /**
      * Returns the changes since the last call, for the next checkpoint.
      *
-     * @return empty if a full disk has kept applied batches from being written, since a checkpoint must not cover them
+     * @return empty if applied batches are still unwritten because the disk is full. A checkpoint must not cover
+     *     unwritten batches.
      */
     public Optional<StateDelta> takeDelta(LogPosition applied) {
         if (logs.hasUnrevealed()) {

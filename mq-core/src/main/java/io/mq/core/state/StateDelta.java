@@ -62,7 +62,7 @@ public record StateDelta(
         }
     }
 
-    @SuppressWarnings("unchecked") // Each delta is stored under the table of the same types.
+    @SuppressWarnings("unchecked") // Each delta has the same key and value types as its table.
     public <K, V> TableDelta<K, V> of(StateTable<K, V> table) {
         return (TableDelta<K, V>) tables.getOrDefault(table, NOTHING);
     }

@@ -31,13 +31,13 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
             return this;
         }
         Map<StateTable<?, ?>, Map<?, ?>> all = new HashMap<>(tables);
-        // Avoid Map.copyOf(): its linear probing takes quadratic time for keys with similar hash codes, such as groups
-        // g1, g2 and so on, each combined with every partition.
+        // Avoid Map.copyOf(): its linear probing takes quadratic time for keys with similar hash codes. Such keys are
+        // common, for example (group, partition) pairs for groups named g1, g2 and so on.
         all.put(table, Collections.unmodifiableMap(new HashMap<>(rows)));
         return new StateImage(applied, nextTopicId, all);
     }
 
-    @SuppressWarnings("unchecked") // Rows are stored under the table of the same types.
+    @SuppressWarnings("unchecked") // The rows have the same key and value types as their table.
     public <K, V> Map<K, V> rows(StateTable<K, V> table) {
         return (Map<K, V>) tables.getOrDefault(table, Map.of());
     }

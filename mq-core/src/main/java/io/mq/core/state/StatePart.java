@@ -16,7 +16,7 @@ interface StatePart {
     /** Loads this part's data from a checkpoint. The part must be empty. */
     void load(StateImage image) throws IOException;
 
-    /** Adds the changes to each of this part's tables since the last call to the delta. */
+    /** Reports to {@code delta} how each of this part's tables has changed since the last call. */
     void takeChanges(StateDelta.Builder delta);
 
     /** Removes all of this part's data, and deletes its files. */

@@ -301,7 +301,7 @@ class ConsumerGroupTest {
         assertThat(slow.subscriber.payloads()).hasSize(4);
     }
 
-    /** A member that spends a long time on the only message is not stalled, because no message is waiting. */
+    /** A member does not count as stalled while it processes a slow message, as long as no other message is waiting. */
     @Test
     void timeWithoutAnythingToTakeDoesNotCount() {
         Member busy = new Member("g", "busy", 1);

@@ -242,7 +242,7 @@ final class DeliveryFixture {
                 subscriber);
     }
 
-    /** Runs the action in the middle of a join, when the member's join time is read from the clock. */
+    /** Makes the action run in the middle of a join, at the moment when the join reads the clock. */
     void whileJoining(Runnable action) {
         whenAskedForTheTime.set(action);
     }

@@ -91,7 +91,10 @@ class SubscriptionRaceTest {
         });
     }
 
-    /** Delays its readiness check by a random time. The reader looks for more messages right after that check. */
+    /**
+     * A subscriber whose readiness check takes a random time. The reader looks for new messages right after that check,
+     * so the delay varies the timing of the race.
+     */
     private static final class HesitantSubscriber implements MessageSubscriber {
 
         private static final int SPINS_MAX = 400;
@@ -165,8 +168,11 @@ class SubscriptionRaceTest {
         }
     }
 
-    /** Spins, to react at once, but yields after a while: on a loaded host, the other thread may be waiting for this core. */
-    @SuppressWarnings("ThreadPriorityCheck") // Yielding only saves time.
+    /**
+     * Busy-waits for a fast reaction, but yields after a while. On a loaded host, the other thread may be waiting for
+     * this core.
+     */
+    @SuppressWarnings("ThreadPriorityCheck") // The yield only speeds up the test. Correctness does not depend on it.
     private static void spin(int spinsSoFar) {
         if (spinsSoFar < SPINS_BEFORE_YIELD) {
             Thread.onSpinWait();

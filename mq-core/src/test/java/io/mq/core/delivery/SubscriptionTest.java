@@ -91,7 +91,10 @@ class SubscriptionTest {
         assertThat(slow.deliveries()).extracting(Delivery::partition).containsExactly(0, 1, 2, 0, 1, 2);
     }
 
-    /** Becomes ready and resumes its subscription during the delivery run that found it not ready. */
+    /**
+     * A subscriber that reports that it is not ready, and then becomes ready and resumes its subscription before that
+     * delivery run has ended.
+     */
     private static final class ReadyTooLate implements MessageSubscriber {
 
         private final AtomicReference<Subscription> subscription = new AtomicReference<>();

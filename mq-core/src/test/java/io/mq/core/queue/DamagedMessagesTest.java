@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DamagedMessagesTest extends QueueFixture {
     private static final Due IN_A_MINUTE = new Due.After(Duration.ofMinutes(1));
 
-    /** Flips a bit in the first segment of a log while the broker is stopped. Doing so twice restores it. */
+    /** Flips a bit in the first segment of a log while the broker is stopped. A second call restores the bit. */
     private void flip(String topic, String log, ToIntFunction<String> position) throws IOException {
         fixture.close();
         Path segment;
@@ -74,8 +74,8 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     /**
-     * @param shift the position of the flipped byte relative to the payload. The values hit the payload, and the offset
-     * and length fields of the batch header.
+     * @param shift the position of the flipped byte relative to the payload. The tested values damage the payload, the
+     *     offset field of the batch header, and the header's length field.
      */
     @ParameterizedTest
     @ValueSource(ints = {1, -70, -85})

@@ -234,7 +234,10 @@ class DeadLettersTest extends QueueFixture {
                 .join();
     }
 
-    /** Resumes the redrive after each step, because that makes each partition check its clock. */
+    /**
+     * Advances the clock in steps of 100 ms, and returns the number of redriven messages. A resume request after each
+     * step makes every partition read the clock.
+     */
     private long redrivenAfterTenths(int tenthsOfSeconds) {
         for (int i = 0; i < tenthsOfSeconds; i++) {
             fixture.passTime(Duration.ofMillis(100));

@@ -167,7 +167,8 @@ class QueueRetentionTest extends QueueFixture {
         assertRefused(fixture.broker().topics().delete(DEAD_LETTERS), Reason.REDRIVE_UNFINISHED);
         passRetention();
 
-        // Advance in steps, because a redrive does not catch up on a clock jump during which it did not run.
+        // Advance the clock one second at a time. After a single large jump, the redrive's rate limiter would allow
+        // only one burst.
         await().until(() -> {
             fixture.passTime(Duration.ofSeconds(1));
             return redrive(RedriveRequest.Action.SHOW).remaining() == 0;

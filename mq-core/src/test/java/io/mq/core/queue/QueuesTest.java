@@ -313,7 +313,7 @@ class QueuesTest extends QueueFixture {
         publish(record("k", "parked"), record("k", "blocked"), record("unread"));
         settle(receive(1), Action.PARK);
 
-        // In the second iteration, the copies are also older than the retention.
+        // In the second iteration, the copies in the side log are also older than the retention time.
         for (int weeks = 0; weeks < 2; weeks++) {
             long end = fixture.publish(TOPIC, "unread").offset() + 1;
             fixture.passTime(Duration.ofDays(8));

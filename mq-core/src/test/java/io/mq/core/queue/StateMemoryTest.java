@@ -29,7 +29,7 @@ class StateMemoryTest extends QueueFixture {
     private static final int SETTING = 512 << 10;
     private static final int LIMIT = SETTING + SETTING / 2;
 
-    /** Allows for a dozen steps of queue maintenance, each of which writes to the journal. */
+    /** A timeout that is long enough for a dozen steps of queue maintenance, each of which writes to the journal. */
     private static final Duration MANY_STEPS = Duration.ofMinutes(1);
 
     @BeforeEach
@@ -56,7 +56,8 @@ class StateMemoryTest extends QueueFixture {
     }
 
     /**
-     * Receives repeatedly, because one call returns fewer messages while read-ahead has reserved part of the memory.
+     * Receives until {@code count} messages have arrived. A single call may return fewer, because read-ahead
+     * temporarily reserves part of the memory budget.
      */
     private List<LeasedMessage> receiveExactly(int count) {
         List<LeasedMessage> leased = new ArrayList<>();
@@ -105,7 +106,8 @@ class StateMemoryTest extends QueueFixture {
         List<LeasedMessage> leased = receiveExactly(1_000);
 
         settle(GROUP, leased.subList(1, 999), Action.NACK, StateMemoryTest::longReason);
-        // A measurement during a command counts its reasons twice, so wait for one that has seen a later command.
+        // If memory is measured while the nack command is in flight, its failure reasons are counted twice. Send
+        // another command, and wait for a measurement that includes it.
         settle(leased.subList(999, 1_000), Action.ACK);
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         await().until(() -> account.used() == statistics().stateBytes());
@@ -158,7 +160,7 @@ class StateMemoryTest extends QueueFixture {
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         Due later = new Due.After(Duration.ofSeconds(30));
         publish(later, IntStream.range(0, 120_000).mapToObj(i -> record("")).toList());
-        // Due times also count until queue maintenance has written them to disk.
+        // The due times of scheduled messages also use heap, until queue maintenance has written them to disk.
         await().untilAsserted(
                         () -> assertThat(account.used()).isGreaterThan(32 << 10).isLessThan(64 << 10));
 

@@ -79,8 +79,8 @@ abstract class SessionFixture {
     }
 
     /**
-     * Returns the session of a user whom another node has authenticated. The fixture accepts any certificate chain as a
-     * node's.
+     * Returns the session of a user whom another node has authenticated. The fixture treats every certificate chain as
+     * that of a cluster node.
      */
     Session forwarded(String name) {
         String header = ForwardedCaller.encode(new Identity.Known(name), "192.0.2.1");

@@ -89,7 +89,9 @@ final class CommandMix {
     /** An upper bound on the topic ids assigned so far. */
     private int topics = FIRST_TOPICS;
 
-    /** A lower bound on each producer's epoch, so some batches carry an outdated epoch. */
+    /**
+     * A lower bound on each producer's epoch. The real epoch may be higher, so some batches carry an outdated epoch.
+     */
     private final int[] epochs = new int[PRODUCERS + 1];
 
     /** The next sequence number of each producer, assuming that no batch was rejected. */

@@ -31,14 +31,20 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that producer state matches a naive model that scans all producers, without the cost of such scans. */
+/**
+ * Checks that the producer state gives the same results as a naive model that scans all producers. Also checks that the
+ * real implementation avoids the cost of such scans.
+ */
 class ProducerStatesTest {
 
     private static final int PRODUCERS = 6;
     private static final int TOPICS = 3;
     private static final int PARTITIONS = 3;
 
-    /** Times before and after 1970, on and between the boundaries of the one-minute buckets that index producers. */
+    /**
+     * Times before and after 1970. Producers are indexed in one-minute buckets, so some times are on a bucket boundary
+     * and others are inside a bucket.
+     */
     private static final List<Instant> TIMES = LongStream.of(
                     -120_001, -120_000, -60_001, -60_000, -1, 0, 1, 59_999, 60_000, 60_001, 90_000, 119_999, 120_000)
             .mapToObj(Instant::ofEpochMilli)

@@ -280,7 +280,10 @@ class QueueModelTest {
             model.redrive();
         }
 
-        /** Encodes and decodes the checkpoint like a snapshot that is sent to another node. */
+        /**
+         * Simulates a power failure of the leader. The checkpoint is encoded and decoded on the way, as if it were a
+         * snapshot for another node.
+         */
         private void cutPower() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             StateImageCodec.encode(leader.store.load(), new DataOutputStream(bytes));

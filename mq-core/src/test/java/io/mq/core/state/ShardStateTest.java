@@ -191,7 +191,9 @@ class ShardStateTest {
         return partition;
     }
 
-    /** The state machine must enforce this, because two nodes may both act as the group's coordinator. */
+    /**
+     * The state machine itself must fence the former owner, because two nodes may both act as the group's coordinator.
+     */
     @Test
     void whoeverHasLostAPartitionCommitsNothingMore() {
         PartitionId partition = partitionWithMessages(5);
@@ -216,7 +218,10 @@ class ShardStateTest {
                 .hasValue(1L);
     }
 
-    /** During a cluster upgrade, nodes count generations in memory. Those numbers must never be reused. */
+    /**
+     * During a cluster upgrade, nodes count generations only in memory. Generations that are stored later must not
+     * reuse those numbers.
+     */
     @Test
     void generationsGoOnBehindThoseThatANodeHasCounted() {
         PartitionId partition = partitionWithMessages(1);

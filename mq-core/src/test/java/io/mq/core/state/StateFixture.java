@@ -82,7 +82,7 @@ public final class StateFixture {
         return LogPosition.of(index);
     }
 
-    /** Applies without flushing. */
+    /** Applies a command, but does not make appended batches visible to readers. */
     <R> R apply(Command<R> command) {
         return state.apply(++index, command);
     }

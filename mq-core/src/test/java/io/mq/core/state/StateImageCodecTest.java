@@ -112,7 +112,7 @@ class StateImageCodecTest {
         });
     }
 
-    /** With a map that probes linearly, this takes longer than the timeout of any test. */
+    /** If the image used a hash map with linear probing, this test would time out. */
     @Test
     void imageHoldsManyRowsWhoseHashCodesCluster() {
         Map<GroupOffset.Key, Long> rows = new HashMap<>();
