@@ -10,8 +10,8 @@ import java.util.RandomAccess;
 import java.util.function.Predicate;
 
 /**
- * A list of headers that stay encoded in their record's bytes, used for records with very many headers. A header is
- * decoded on each access. It takes 20 bytes of heap, compared with at least 120 bytes as objects.
+ * The headers of a record that has very many of them. The headers stay encoded in the record's bytes, and are decoded
+ * on each access. Each header then takes 20 bytes of heap, instead of at least 120 bytes as objects.
  *
  * <p>Immutable, provided that the record's bytes do not change.
  */

@@ -7,16 +7,16 @@ import java.util.RandomAccess;
 
 /**
  * A list view of the encoded records in a decompressed batch. It keeps no object per record, because a batch may have
- * four million records. An index holds the position of every record or, if the records are small, of every second,
- * fourth and so on.
+ * four million records. An index holds the position of every record. If the records are small, the index holds only
+ * every n-th position, where n is a power of two.
  *
  * <p>Thread-safe.
  */
 final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAccess {
 
     /**
-     * The minimum average number of record bytes per index entry. With this value, the index is at most a sixteenth of
-     * the size of the records, and a lookup skips fewer than 32 records.
+     * The index has at most one entry per this many bytes of records. The index is therefore at most a sixteenth of the
+     * size of the records, and a lookup skips fewer than 32 records.
      */
     private static final int BYTES_PER_INDEX_ENTRY = 64;
 

@@ -32,8 +32,9 @@ public final class EncryptedBatch {
     private static final int BOX_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
 
     /**
-     * The position where the plaintext starts. The producer's checksum temporarily overwrites the length field here, so
-     * that the checksum and the records are contiguous.
+     * The position in a batch at which the bytes to encrypt start. This is normally the length field before the
+     * records. During encryption the producer's checksum overwrites that field, so that the checksum and the records
+     * are contiguous.
      */
     private static final int CONTENT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
 
@@ -45,7 +46,7 @@ public final class EncryptedBatch {
 
     /**
      * Returns an encrypted copy of a producer's batch. The batch must be on the heap and must not have an offset yet.
-     * It is modified during the call, and is unchanged afterwards.
+     * This method modifies the batch temporarily, and restores it before returning.
      */
     public static RecordBatch encrypt(RecordBatch batch, int topicId, int partition, long keyId, BatchCipher cipher) {
         ByteBuffer plain = batch.bytes();

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A small read buffer for one message in a stream. Reading one byte from the socket's buffers costs as much as reading
- * a hundred. The caller must not read past the end of the message.
+ * A small read buffer for one protobuf message in a stream. Buffering saves time, because reading one byte from the
+ * socket's buffers costs as much as reading a hundred. The caller must not read past the end of the message.
  *
  * <p>Not thread-safe.
  */

@@ -15,13 +15,16 @@ import java.util.stream.Stream;
  * @param payload the message body
  * @param headers the headers, in the order in which the producer added them
  */
-@SuppressWarnings("JavaLangClash") // The name is part of the released client API.
+@SuppressWarnings("JavaLangClash") // The class name is part of the released client API, so it cannot change.
 public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
 
-    /** The estimated heap size of the objects for one decoded header, in this record and in a response together. */
+    /** The estimated heap size of one decoded header: its objects in this record plus its objects in a response. */
     private static final int HEADER_HEAP_BYTES = 128;
 
-    /** The number of headers per message that the limits on message counts already allow for. */
+    /**
+     * The number of headers per message whose heap overhead is not counted. The limits on the number of messages
+     * already leave enough memory for that many headers.
+     */
     private static final int HEADERS_USUAL = 16;
 
     /** The name of the header that holds a message's time to live, in milliseconds. */
@@ -41,8 +44,8 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     }
 
     /**
-     * Returns the estimated heap overhead of all headers after the 16th, excluding their text. This is 0 for most
-     * records.
+     * Returns the estimated heap size of the header objects, excluding their text. The first 16 headers are not
+     * counted, so the result is 0 for most records.
      */
     public int headerOverheadBytes() {
         return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;

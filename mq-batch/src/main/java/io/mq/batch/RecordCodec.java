@@ -39,8 +39,8 @@ public final class RecordCodec {
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
     /**
-     * The maximum number of headers that {@link #decodeCompactly} decodes eagerly. Eager decoding is faster if the
-     * headers are read twice, and takes about 128 KiB at this limit.
+     * The maximum number of headers that {@link #decodeCompactly} decodes in advance instead of on each access.
+     * Decoding in advance is faster if the headers are read twice. This many decoded headers take about 128 KiB.
      */
     private static final int EAGER_HEADERS_MAX = 1024;
 
@@ -96,8 +96,8 @@ public final class RecordCodec {
     }
 
     /**
-     * Like {@link #decode}, but a record with very many headers keeps them encoded in {@code source}, as
-     * {@link EncodedHeaders}.
+     * Like {@link #decode}, but if the record has very many headers, they are not decoded. They stay in {@code source},
+     * and are accessed through {@link EncodedHeaders}.
      */
     public static Record decodeCompactly(ByteBuffer source) {
         return decode(source, EAGER_HEADERS_MAX);
@@ -159,7 +159,8 @@ public final class RecordCodec {
 
     private static void indexHeader(ByteBuffer in, int[] index, int row) {
         index[row + EncodedHeaders.ENTRY] = in.position();
-        // A missing name or value counts as empty, but still needs a position inside the entry.
+        // A header may lack its name or value, which then counts as empty. The index still needs a valid position for
+        // both, so default to the start of the header.
         index[row + EncodedHeaders.NAME] = in.position();
         index[row + EncodedHeaders.VALUE] = in.position();
         int end = length(in) + in.position();
@@ -189,7 +190,8 @@ public final class RecordCodec {
                 return payload;
             }
         }
-        // The payload is not the only field. Decode the whole record, because a later payload field would override it.
+        // The payload is not the only field. Decode the whole record, because a later payload field would override the
+        // first.
         return decodeCompactly(source).payload();
     }
 

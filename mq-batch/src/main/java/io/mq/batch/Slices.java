@@ -8,8 +8,8 @@ public final class Slices {
     private Slices() {}
 
     /**
-     * Returns the remaining bytes of the slice. They are copied unless the backing array is at most
-     * {@code wastedBytesMax} bytes larger than the slice.
+     * Returns the remaining bytes of the slice. Returns a copy if the slice would otherwise keep more than
+     * {@code wastedBytesMax} unused bytes of its backing array in memory.
      */
     @SuppressWarnings("ByteBufferBackingArray") // Only the length of the backing array is used.
     public static ByteBuffer detach(ByteBuffer slice, int wastedBytesMax) {

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 final class Varint {
 
     /**
-     * The size of a padded length: a varint of up to 2^28 - 1 that always takes four bytes, so that its space can be
-     * reserved before its value is known.
+     * The size of a padded length, which is a varint of up to 2^28 - 1 that always takes four bytes. The fixed size
+     * lets a writer reserve space for a length before the length is known.
      */
     static final int PADDED_LENGTH_BYTES = 4;
 

@@ -108,8 +108,8 @@ class CompressedBatchValidationTest {
     }
 
     /**
-     * An LZ4 match with offset 0 copies the output onto itself. This exposes the buffer's old content unless the
-     * library prevents it.
+     * An LZ4 match with offset 0 copies the output onto itself. Unless the library prevents that, the result contains
+     * bytes that an earlier batch left in the buffer.
      */
     @Test
     void whatAnotherBatchHasLeftBehindHasNoSay() {

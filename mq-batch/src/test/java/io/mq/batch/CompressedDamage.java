@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Defects in a compressed batch that its header and checksum do not reveal. Each has the error text that is expected
- * when the batch is decompressed.
+ * Defects in a compressed batch that its header and checksum do not reveal. Each constant provides the error text that
+ * decompressing such a batch must produce.
  */
 public enum CompressedDamage {
     NOT_COMPRESSED("records cannot be decompressed") {

@@ -182,7 +182,7 @@ class RecordCodecTest {
                 "12 FF FF FF FF 0F", // a length of 32 bits
                 "12 FF FF FF FF FF FF FF FF FF 01", // a length of 64 bits
                 "00", // field 0
-                "13", // a group
+                "13", // a protobuf group
                 "17", // an invalid wire type
                 "49 01 02", // a truncated fixed64
                 "5D 01", // a truncated fixed32

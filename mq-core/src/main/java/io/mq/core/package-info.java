@@ -1,2 +1,2 @@
-/** The broker, without what is around it. */
+/** The core of the broker, without the network APIs, the application server and the Raft implementation. */
 package io.mq.core;

@@ -116,7 +116,7 @@ class ArchitectureTest {
     static final ArchRule packagesAreFreeOfCycles =
             slices().matching("io.mq.core.(*)..").should().beFreeOfCycles();
 
-    /** Each package is a slice of its own here, including the broker's root package. */
+    /** This rule treats each sub-package, and the broker package itself, as a separate ArchUnit slice. */
     @ArchTest
     static final ArchRule subPackagesAreFreeOfCycles =
             slices().matching("io.mq.core.(**)").should().beFreeOfCycles();
@@ -140,7 +140,8 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("io.mq.core.file")
             .and()
-            // The settings, and the files that they name, are read before any data is stored.
+            // These two classes are exempt. They read the settings and the files that settings name, before any data is
+            // stored.
             .doNotHaveFullyQualifiedName(ConfigFile.class.getName())
             .and()
             .doNotHaveFullyQualifiedName("io.mq.core.tls.SettingFile")

@@ -27,8 +27,8 @@ public final class AccessEntries {
     }
 
     /**
-     * Returns whether entries with a filter scope may be stored. False until the cluster upgrade is complete, because a
-     * 0.3.0 node cannot read such entries.
+     * Returns whether filter scopes may be stored. A filter scope lists the topics to which a group's filter may be
+     * applied. Returns false until the cluster upgrade is complete, because a 0.3.0 node cannot read filter scopes.
      */
     public boolean keepsFilterScopes() {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_4);

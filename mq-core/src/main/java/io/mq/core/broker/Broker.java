@@ -179,8 +179,8 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Returns whether the group exists in this node's state. The state can lag, so another node may already have
-     * reported that the group exists.
+     * Returns whether the group exists in this node's state. That state can lag, so the result may be false for a group
+     * that other nodes already know.
      */
     public boolean knowsGroup(String name) {
         return shards.state().hasGroup(name);
@@ -199,12 +199,12 @@ public final class Broker implements Closeable {
         return accessEntries;
     }
 
-    /** Returns the leadership of the catalog shard. A single node is always the leader. */
+    /** Returns this node's view of which node leads the catalog shard. A node that is not in a cluster always leads. */
     public Leadership leadership() {
         return leadership;
     }
 
-    /** Returns the leadership of each shard, in shard order. The first element is the catalog shard's. */
+    /** Returns this node's view of which node leads each shard, in shard order. The catalog shard comes first. */
     public List<Leadership> leaderships() {
         return shards.all().stream().map(Shard::leadership).toList();
     }
@@ -214,24 +214,25 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Returns whether all the topics exist in this node's state. The state can lag, so another node may already have
-     * reported that they exist.
+     * Returns whether all the topics exist in this node's state. That state can lag, so the result may be false for
+     * topics that other nodes already know.
      */
     public boolean knowsTopics(List<String> names) {
         return names.stream().allMatch(name -> shards.state().topic(name).isPresent());
     }
 
     /**
-     * Returns whether group coordinators are spread over the shards by name. If false, the catalog's leader coordinates
-     * all groups.
+     * Returns whether all shard leaders act as group coordinators, with a group's name selecting the shard. If false,
+     * the catalog shard's leader coordinates all groups.
      */
     public boolean spreadsReaders() {
         return shards.spreadsReaders();
     }
 
     /**
-     * Returns a future that completes when this node has applied everything that any node acknowledged before this
-     * call. The future completes immediately on a single node, and fails if a shard cannot commit.
+     * Returns a future that completes when this node has caught up: it has applied every write that was acknowledged
+     * anywhere in the cluster before this call. The future completes immediately on a single node, and fails if a shard
+     * cannot commit.
      */
     public CompletableFuture<Void> caughtUp() {
         return shards.caughtUp();

@@ -107,8 +107,8 @@ final class BrokerAssembly {
         this.directory = directory;
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
-        // Charge the tail cache's whole share up front. The cache fills up after a few batches and evicts entries to
-        // stay within its size.
+        // Count the tail cache's whole memory share as used from the start. The cache is full after a few batches, and
+        // then evicts entries to stay within that share.
         memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
         this.recoveryMemory = new RecoveryMemory(config.memory().heapBytes());
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
@@ -271,8 +271,8 @@ final class BrokerAssembly {
                 shards,
                 level -> membership.isEmpty() || membership.get().isKnownToAll(level),
                 config.upgradeDelay(),
-                // If a master key is configured, skip the upgrade delay. Otherwise messages would be stored unencrypted
-                // until the delay ends.
+                // Encryption needs the SECURITY feature level. With a master key, raise the level without the upgrade
+                // delay, because messages would be stored unencrypted during that delay.
                 keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
         Topics topics = new Topics(

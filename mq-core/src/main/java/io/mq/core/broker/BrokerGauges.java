@@ -34,11 +34,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Supplies the sampler with values that the broker already tracks, so that monitoring adds no cost per message. */
+/**
+ * Supplies the statistics sampler with values that the broker tracks anyway, so monitoring adds no cost per message.
+ */
 final class BrokerGauges implements Gauges {
     private static final Logger LOG = System.getLogger(BrokerGauges.class.getName());
 
-    /** The timeout for describing the cluster. It is longer than the timeout for a single unresponsive node. */
+    /**
+     * The timeout for describing the cluster. It is longer than the wait for one node's response, so that an
+     * unresponsive node does not fail the whole description.
+     */
     private static final long TIMEOUT_SECONDS = 2;
 
     private final Shards shards;
@@ -50,8 +55,8 @@ final class BrokerGauges implements Gauges {
     private final InstantSource clock;
 
     /**
-     * Caches the append time of each group's oldest unconsumed messages from the previous sample, so that each time is
-     * read from disk only once.
+     * The append times of the groups' oldest unconsumed messages, as found by the previous sample. They are cached so
+     * that each timestamp is read from disk only once.
      */
     private Map<Place, Long> appendTimes = Map.of();
 
@@ -140,8 +145,8 @@ final class BrokerGauges implements Gauges {
     }
 
     /**
-     * Returns the append time of the group's oldest unconsumed message. For a queue group the time is taken from the
-     * backlog, which still has it after retention has deleted the message from the log.
+     * Returns the append time of the group's oldest unconsumed message. For a queue group, the time comes from the
+     * group's backlog. The backlog keeps the time even after retention has deleted the message from the log.
      */
     private Optional<Long> oldestTime(String group, Topic topic, GroupPartition partition, Map<Place, Long> times) {
         Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());
@@ -171,7 +176,8 @@ final class BrokerGauges implements Gauges {
     }
 
     /**
-     * Returns this node's report for the samplers on other nodes. Unlike the other methods, this one is thread-safe.
+     * Returns the statistics that other nodes request from this node. Unlike the other methods, this one is
+     * thread-safe.
      */
     NodeReport report() {
         return new NodeReport(

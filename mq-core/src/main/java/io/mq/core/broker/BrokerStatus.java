@@ -181,8 +181,8 @@ public final class BrokerStatus {
     }
 
     /**
-     * Returns the feature level in effect, which limits what this node writes so that older versions can read it. See
-     * {@link io.mq.core.command.FeatureLevels}.
+     * Returns the feature level in effect. The level restricts this node to formats that older mq versions can read.
+     * See {@link io.mq.core.command.FeatureLevels}.
      */
     public int featureLevel() {
         return shards.catalog().state().level().level();

@@ -21,7 +21,7 @@ public interface NodeMembership {
     /** Returns this node's name in the cluster. */
     String nodeId();
 
-    /** Reports the ids of the master keys configured on this node. The broker calls this method first. */
+    /** Receives the ids of the master keys configured on this node. The broker calls this method before any other. */
     void hasMasterKeys(Set<Long> ids);
 
     /** Returns the number of shards in the cluster. */
@@ -53,10 +53,10 @@ public interface NodeMembership {
     /** Requests the reports of the other nodes and waits briefly for them. Nodes that do not respond are omitted. */
     Map<String, NodeReport> reportsOfOthers();
 
-    /** Returns the leadership of the given shard. */
+    /** Returns this node's view of which node leads the given shard. */
     Leadership leadership(int shard);
 
-    /** Returns whether this node has been admitted as a member of the cluster, as far as it knows. */
+    /** Returns whether this node knows that the cluster has admitted it as a member. */
     boolean isMember();
 
     ClusterOperations operations();
@@ -64,7 +64,8 @@ public interface NodeMembership {
     ClusterStatistics statistics();
 
     /**
-     * Transfers this node's leaderships to other nodes before shutdown, if possible. Blocks for a short, bounded time.
+     * Before shutdown, tries to hand the shards that this node leads over to other nodes. Blocks for a short, bounded
+     * time.
      */
     void drain();
 

@@ -99,8 +99,8 @@ public final class Preflight {
     }
 
     /**
-     * Returns whether binding failed because the host lacks the address. A host without IPv6 lacks the default address,
-     * and the node then listens only on the IPv4 equivalent.
+     * Returns whether binding failed because the host lacks the address. For example, the default address is an IPv6
+     * address, which a host without IPv6 lacks. The node then listens only on the IPv4 equivalent.
      */
     private static boolean isUnassigned(IOException e) {
         return !String.valueOf(e.getMessage()).contains("in use");

@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 /** Gives the queue package access to the broker's shards, topics and groups by implementing {@link QueueHost}. */
 final class QueueShards implements QueueHost {
     /**
-     * The maximum wait for replicas to catch up. A shard without a leader must not block delivery from the other
-     * shards.
+     * The maximum wait for this node's replicas to catch up. Without a limit, one shard that has no leader would block
+     * delivery from all the other shards.
      */
     private static final long CATCH_UP_MILLIS_MAX = 500;
 

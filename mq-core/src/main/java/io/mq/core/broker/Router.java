@@ -33,7 +33,8 @@ public final class Router {
 
     /**
      * Returns the leadership of the shard whose leader serves the operation, or {@link Leadership#ALONE} if no leader
-     * is needed. In both cases this node serves the operation if the result {@linkplain Leadership#isLeading leads}.
+     * is needed. This node serves the operation itself if the returned object reports that this node
+     * {@linkplain Leadership#isLeading is the leader}.
      */
     public Leadership route(Operation operation) {
         if (operation instanceof Operation.Messages) {
@@ -48,7 +49,7 @@ public final class Router {
             return isLocal ? Leadership.ALONE : coordinator(subscription.coordinatorKey());
         }
         if (operation instanceof Operation.ShardRead read) {
-            // Any node can reject an unknown shard.
+            // A request for an unknown shard needs no leader, because this node can reject the request itself.
             boolean exists = read.shard() >= 0 && read.shard() < shards.count();
             return exists ? shards.all().get(read.shard()).leadership() : Leadership.ALONE;
         }
@@ -66,8 +67,8 @@ public final class Router {
     }
 
     /**
-     * Returns whether this node delivers all partitions to its consumers from its own replicas, and contacts the group
-     * coordinator only for the assignment.
+     * Returns whether this node serves its consumers from its own replicas of all partitions. If so, the node contacts
+     * the group coordinator only to learn which partitions are assigned to a consumer.
      */
     public boolean servesFetchSessions() {
         return takesMessagesAnywhere() && consumers.servesAllShards();

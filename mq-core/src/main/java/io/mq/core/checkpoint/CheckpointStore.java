@@ -23,8 +23,8 @@ import java.util.function.BiConsumer;
  * <h2>Failure</h2>
  *
  * A failed save may be retried, alone or merged with later changes. A corrupt store throws
- * {@link io.mq.core.file.CorruptFileException} at its first use, even if only a later save would need the corrupt
- * part. A full disk causes a {@link io.mq.core.file.DiskFullException}.
+ * {@link io.mq.core.file.CorruptFileException} at its first use, even if that use does not need the corrupt part. A
+ * full disk causes a {@link io.mq.core.file.DiskFullException}.
  */
 public interface CheckpointStore extends Closeable {
 

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Takes a shard's checkpoints. A checkpoint fsyncs the changed segments, then saves the changed state in one
- * transaction, and then releases the journal files that it covers. With this order, a crash at any point leaves a
- * checkpoint whose segments are on disk, and a journal with all later commands.
+ * transaction, and then releases the journal files whose commands the saved state includes. With this order, a crash at
+ * any point leaves a checkpoint whose segments are on disk, and a journal with all later commands.
  *
  * <p>Thread-safe; checkpoints run one at a time. Callers block on disk I/O and must not be interrupted.
  */
@@ -40,8 +40,8 @@ public final class Checkpointer {
     private StateDelta unsaved;
 
     /**
-     * The log index of the last saved checkpoint. Initially negative, so that every startup saves once and thereby
-     * creates a missing store. Guarded by {@code this}.
+     * The log index of the last saved checkpoint. Initially negative, so that every startup saves a checkpoint. That
+     * save creates the store if it is missing. Guarded by {@code this}.
      */
     private long savedIndex = -1;
 
@@ -63,7 +63,7 @@ public final class Checkpointer {
     private volatile long completedNanos;
     private volatile IOException lastFailure;
 
-    /** @param journalBytes the number of bytes that the journal had written when the delta was taken */
+    /** @param journalBytes the number of bytes that the journal had written when the state changes were collected */
     private record Taken(StateDelta delta, long journalBytes) {}
 
     public Checkpointer(ShardState state, CheckpointStore store, ShardDirectory directory, LongSupplier nanoClock) {
@@ -105,8 +105,8 @@ public final class Checkpointer {
         save(delta);
         coveredBytes.set(taken.get().journalBytes);
         if (openSnapshots == 0) {
-            // Release the journal only if no snapshot is open. A node that fetches a snapshot needs the entries that
-            // follow it.
+            // Let the journal discard old entries only if no snapshot is open. A node that fetches a snapshot also
+            // needs the entries after that snapshot.
             journal.release(delta.applied());
         }
         return true;
@@ -165,8 +165,8 @@ public final class Checkpointer {
     /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */
     private Optional<Taken> take(Journal journal, LogPosition applied) {
         if (!journal.isHealthy()) {
-            // An earlier checkpoint's changes may not be durable. Saving a later checkpoint would release the journal
-            // entries needed to recover them.
+            // After a journal failure, the changes that an earlier checkpoint collected may not be durable. A new
+            // checkpoint would let the journal discard the entries needed to recover those changes.
             throw new IllegalStateException("the journal has failed; restart mq, which verifies all files");
         }
         long journalBytes = journal.bytesWritten();

@@ -31,10 +31,10 @@ import java.util.Map;
  */
 public final class IncomingSnapshot {
 
-    /** The name of the marker file that shows that all pieces have been received, verified and fsynced. */
+    /** The name of a marker file. It exists once all files of the snapshot have been received, verified and fsynced. */
     private static final String COMPLETE = "complete";
 
-    /** The name of the marker file that shows that the shard's old segments have been deleted. */
+    /** The name of a marker file. It exists once the shard's old segments have been deleted. */
     private static final String CLEARED = "cleared";
 
     private static final String SEGMENTS = "topics";
@@ -98,13 +98,13 @@ public final class IncomingSnapshot {
         return pieces;
     }
 
-    /** Returns the number of bytes of a piece that have been received so far. */
+    /** Returns how many bytes of a piece (one file of the snapshot) have been received so far. */
     public long arrived(int piece) throws IOException {
         Path file = file(pieces.get(piece));
         return disk.exists(file) ? disk.size(file) : 0;
     }
 
-    /** Appends received bytes to a piece. */
+    /** Appends received bytes to a piece (one file of the snapshot). */
     public void append(int piece, ByteBuffer bytes) throws IOException {
         Path path = file(pieces.get(piece));
         disk.createDirectories(path.getParent());
@@ -117,7 +117,7 @@ public final class IncomingSnapshot {
     }
 
     /**
-     * Verifies and fsyncs all pieces.
+     * Verifies and fsyncs all pieces (files) of the snapshot.
      *
      * @return the state contained in the snapshot
      * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again
@@ -153,7 +153,10 @@ public final class IncomingSnapshot {
         }
     }
 
-    /** Durably marks the verified snapshot as complete, which commits this node to installing it. */
+    /**
+     * Durably marks the verified snapshot as complete. From then on this node must install the snapshot, even after a
+     * crash.
+     */
     void accept() throws IOException {
         disk.replace(root.resolve(COMPLETE), COMPLETE.getBytes(StandardCharsets.UTF_8));
     }
@@ -183,8 +186,8 @@ public final class IncomingSnapshot {
         }
         move(directory, root.resolve(SEGMENTS));
         store.replace(image(disk, root));
-        // Delete the marker first. After a crash, the remaining files then count as an interrupted transfer and are not
-        // installed again.
+        // Delete the COMPLETE marker first. After a crash, the remaining files then count as an interrupted transfer
+        // and are not installed again.
         disk.delete(root.resolve(COMPLETE));
         disk.forceDirectory(root);
         disk.deleteTree(root);

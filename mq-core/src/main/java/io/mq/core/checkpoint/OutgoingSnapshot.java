@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A checkpoint that another node fetches piece by piece. It consists of the state image and the segments that the
+ * A checkpoint that another node fetches file by file. It consists of the state image and the segments that the
  * checkpoint fsynced. None of these files are deleted while the snapshot is open.
  *
  * <p>Thread-safe. Calling threads must not be interrupted.
@@ -107,7 +107,7 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     /**
-     * Reads from a piece until the target buffer is full or the piece ends.
+     * Reads from a piece (one file of the snapshot) until the target buffer is full or the piece ends.
      *
      * @param piece an index into {@link #pieces()}
      */

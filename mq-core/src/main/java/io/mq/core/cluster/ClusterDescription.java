@@ -47,7 +47,7 @@ public record ClusterDescription(
             return addresses.nodeId();
         }
 
-        /** Returns whether the node is absent or did not respond. */
+        /** Returns whether the node is unreachable or did not respond. */
         public boolean isSilent() {
             return usableDiskBytes.isEmpty();
         }

@@ -30,7 +30,7 @@ public interface ClusterOperations {
 
     /**
      * Completes an upgrade by raising the feature level. Afterwards the cluster may write data that the previous
-     * version cannot read. Rejected if any node is absent or still runs the previous version.
+     * version cannot read. Rejected if any node is unreachable or still runs the previous version.
      */
     CompletableFuture<ClusterDescription> upgrade();
 

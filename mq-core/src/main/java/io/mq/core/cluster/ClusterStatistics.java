@@ -25,8 +25,8 @@ public record ClusterStatistics(int presentNodes, List<Shard> shards, Optional<I
      * @param snapshotBytesReceived the bytes received in successful and failed transfers
      * @param snapshotBytesSent the snapshot bytes sent to other nodes
      * @param confirmedIndex the last log index at which this replica's checksum matched a majority
-     * @param mismatchIndex the log index at which this replica differs from another without a majority on its side; 0
-     *     if there is none
+     * @param mismatchIndex the log index at which this replica's checksum differs from another replica's and is not
+     *     confirmed by a majority; 0 if there is no such index
      */
     public record Shard(
             String name,

@@ -3,8 +3,9 @@ package io.mq.core.cluster;
 import java.util.Optional;
 
 /**
- * This node's view of which node leads a shard. The view may be stale for the duration of an election. Acknowledged
- * data does not depend on it, because Raft rejects the commands of a node that wrongly believes it is the leader.
+ * This node's view of which node leads a shard. The view may be stale for the duration of an election. A stale view
+ * cannot cause the loss of acknowledged data, because Raft rejects the commands of a node that wrongly believes it is
+ * the leader.
  *
  * <p>Thread-safe and non-blocking.
  */

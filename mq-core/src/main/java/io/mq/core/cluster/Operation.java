@@ -1,6 +1,9 @@
 package io.mq.core.cluster;
 
-/** What a gRPC call or REST request operates on, which determines the node that serves it. */
+/**
+ * Describes what a gRPC call or REST request operates on. The router uses this to choose the node that serves the
+ * request.
+ */
 public sealed interface Operation {
 
     /** An operation that every node serves itself, such as a health check. */

@@ -39,7 +39,7 @@ public final class ConfigFile {
      */
     private static final Pattern COMMENT_BEHIND = Pattern.compile("(\"[^\"]*\"|'[^']*'|[^\"'].*?)\\s#.*");
 
-    /** The keys of the settings that locate this file, and therefore cannot be set in it. */
+    /** The keys of the settings that determine this file's path. The file itself must not contain them. */
     private final Set<String> leading;
 
     private final Map<String, String> values = new HashMap<>();
@@ -50,7 +50,7 @@ public final class ConfigFile {
     }
 
     /**
-     * @param leading the settings that locate the file, and therefore cannot be set in it
+     * @param leading the settings that determine the file's path; the file itself must not contain them
      * @throws StartupException if the file is unreadable or has invalid entries; the message lists all of them
      */
     static Map<String, String> read(Path path, Setting<?>... leading) {
@@ -74,7 +74,10 @@ public final class ConfigFile {
         return file.values;
     }
 
-    /** Like {@link #read}, for a file in an optional directory. If the directory exists, the file must exist too. */
+    /**
+     * Like {@link #read}, but returns an empty map if the directory does not exist. If the directory exists, a missing
+     * file is an error.
+     */
     static Map<String, String> readBelow(Path folder, String name, Setting<?>... leading) {
         return Files.exists(folder) ? read(folder.resolve(name), leading) : Map.of();
     }

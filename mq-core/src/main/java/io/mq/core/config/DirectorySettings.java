@@ -20,7 +20,7 @@ final class DirectorySettings {
     private DirectorySettings() {}
 
     /**
-     * @param given looks up a name in all other configuration sources, which also determine {@code mq.data-dir}
+     * @param given looks up a name in all other configuration sources; also used to look up {@code mq.data-dir}
      * @return the values by key, with relative paths resolved against the file's directory
      * @throws StartupException if the {@code security} directory exists but its settings file is missing or invalid
      */

@@ -13,7 +13,9 @@ public final class EncryptionSettings {
             "readable file with 32 random bytes on a line, in hex or base64; empty to store messages unencrypted",
             "The master key for encryption at rest. Once it is set, all new data is encrypted, and cannot be recovered without the key. Additional lines hold previous keys, or 'spare KEY' for shredding a topic.");
 
-    /** The key is not validated here, because configuration error messages include the value. */
+    /**
+     * The master key is not validated here, because a configuration error quotes the value and would reveal the key.
+     */
     public static final Setting<String> MASTER_KEY = GROUP.add(
             "mq.encryption.master-key",
             "key",

@@ -33,7 +33,8 @@ public final class ProcessSource {
     }
 
     /**
-     * Like {@link #read()}, with an additional source that ranks between the settings file and the data directory.
+     * Like {@link #read()}, with an additional source that overrides the settings in the data directory, but not the
+     * file that {@code mq.config} names.
      *
      * @param names the keys present in the additional source
      * @param others looks up a name in the additional source

@@ -55,8 +55,8 @@ public record RequestOrigin(
                 values.apply("x-forwarded-for").stream()
                         .map(node -> Map.of("for", node))
                         .toList());
-        // A proxy that sets only Forwarded or only X-Forwarded-For passes the client's copy of the other header
-        // through. If the two disagree, either could be forged, so the peer address is used.
+        // A proxy may set only one of Forwarded and X-Forwarded-For, and pass the other on as the client sent it. If
+        // the two headers disagree, either could be forged, so use the connection's remote address.
         List<String> clients = Stream.of(standard, legacy)
                 .filter(hop -> hop.containsKey("for"))
                 .map(hop -> address(hop).orElse(peer))
@@ -75,8 +75,8 @@ public record RequestOrigin(
     }
 
     /**
-     * Returns the rightmost hop that is not a trusted proxy. Each proxy appends the address of its peer, so any entry
-     * further left may be forged.
+     * Returns the rightmost hop that is not a trusted proxy. Each proxy appends the address of its peer, so trusted
+     * proxies wrote this hop and those to its right. Any hop further left may be forged.
      */
     private static Map<String, String> clientHop(TrustedProxies proxies, List<Map<String, String>> hops) {
         int last = hops.size() - 1;

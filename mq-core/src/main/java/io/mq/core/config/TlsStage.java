@@ -3,7 +3,10 @@ package io.mq.core.config;
 import java.util.List;
 import java.util.Locale;
 
-/** The stages for enabling TLS between nodes with rolling restarts. Nodes in adjacent stages can communicate. */
+/**
+ * The stages for enabling TLS between nodes with rolling restarts. Two nodes can communicate if they are at most one
+ * stage apart.
+ */
 public enum TlsStage {
     /** The node accepts both TLS and plaintext connections, and connects with plaintext. */
     ACCEPT,

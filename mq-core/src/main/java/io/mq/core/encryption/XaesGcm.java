@@ -9,8 +9,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Implements XAES-256-GCM, as specified at c2sp.org/XAES-256-GCM. It is AES-256-GCM with a key derived for each nonce.
- * The 24-byte nonces are long enough for any number of nodes to choose them at random, without a counter or a usage
- * limit.
+ * The 24-byte nonces are long enough to be chosen at random by any number of nodes. No nonce counter is needed, and a
+ * key can be used any number of times.
  *
  * <p>The encrypted output consists of the nonce, the ciphertext and a 16-byte authentication tag.
  */

@@ -12,7 +12,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * An exclusive file lock that excludes both other processes and other users within this JVM.
+ * An exclusive file lock that works both between processes and within this JVM.
  *
  * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file. A locked file must
  * therefore never be opened a second time in this JVM, not even by another deployment in the same application server.

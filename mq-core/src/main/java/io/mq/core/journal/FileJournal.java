@@ -26,8 +26,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>The writer thread takes all queued commands, up to a size limit, and writes them as one block. It then fsyncs the
  * block, applies the commands and completes their futures. Commands that arrive meanwhile form the next group commit.
- * The fsync rate therefore depends on the disk's speed and not on the number of callers, and a single caller never
- * waits for a group to fill.
+ * The fsync rate therefore depends on the disk's speed and not on the number of callers, and the writer never waits for
+ * more commands to fill a group commit.
  */
 public final class FileJournal extends QueuedJournal {
 
@@ -63,8 +63,8 @@ public final class FileJournal extends QueuedJournal {
 
     /**
      * Opens the journal for commands from {@code nextIndex} on. The journal always starts a new file, and never appends
-     * to a file of an earlier process. Older files are discarded, so call this only after a {@link JournalReplay} whose
-     * result has been saved in a checkpoint.
+     * to a file of an earlier process. Older files are discarded, so first run a {@link JournalReplay} and save its
+     * result in a checkpoint.
      *
      * @param housekeeping runs the blocking tasks that preallocate and recycle files
      * @param isRecycling whether to reuse the older files instead of deleting them; a reused file keeps its old content
@@ -108,7 +108,10 @@ public final class FileJournal extends QueuedJournal {
         }
     }
 
-    /** Runs the state reads at the head of the queue. All commands submitted before them have been applied. */
+    /**
+     * Runs the views (functions that read the state) at the head of the queue. All commands submitted before these
+     * views have been applied.
+     */
     private void runViews() {
         while (queue.peek() instanceof View<?> next) {
             queue.poll();
@@ -168,7 +171,10 @@ public final class FileJournal extends QueuedJournal {
         return completions;
     }
 
-    /** Encodes the commands into the block buffer. {@code form} maps each command to the command to be journaled. */
+    /**
+     * Encodes the commands into the block buffer. {@code form} converts each command to the form in which the journal
+     * stores it.
+     */
     private void encode(GroupCommit groupCommit, UnaryOperator<Command<?>> form) {
         if (groupCommit.blockBytes() > blockBuffer.capacity()) {
             blockBuffer = newBlockBuffer(groupCommit.blockBytes());

@@ -8,9 +8,9 @@ import java.util.List;
 /**
  * The commands of one group commit, which are written, fsynced and applied together.
  *
- * <p>Large appends can be {@linkplain StateMachine#forceIntoSegments written directly to their segments}. This requires
- * applying them before they are durable, which is safe only for appends. Such a group therefore contains no other
- * commands.
+ * <p>Large appends can be {@linkplain StateMachine#forceIntoSegments written directly to their segments}. For that, the
+ * commands must be applied before they are durable, which is safe only for appends. A group commit that writes directly
+ * to segments therefore contains only appends.
  */
 final class GroupCommit {
 
@@ -21,17 +21,18 @@ final class GroupCommit {
     private boolean hasAppendsOnly = true;
 
     /**
-     * Creates an empty group.
+     * Creates an empty group commit.
      *
      * @param bytesMax the maximum size of the journal block, unless a single command is larger
-     * @param placedBytesMin the minimum number of bytes per partition for writing directly to the segment
+     * @param placedBytesMin if at least this many bytes are appended to a partition, they are written directly to its
+     *     segment
      */
     GroupCommit(int bytesMax, int placedBytesMin) {
         this.bytesMax = bytesMax;
         this.placedBytesMin = placedBytesMin;
     }
 
-    /** Adds a command to this group. Returns false if the command must wait for the next group commit. */
+    /** Adds a command to this group commit. Returns false if the command must wait for the next group commit. */
     boolean add(Entry<?> next) {
         if (!entries.isEmpty() && !isJoinedBy(next)) {
             return false;
@@ -49,7 +50,10 @@ final class GroupCommit {
         return next.isAppend() ? hasAppendsOnly || next.size() < placedBytesMin : !isPlaced();
     }
 
-    /** Returns whether this group consists only of appends, and is large enough to be written directly to segments. */
+    /**
+     * Returns whether this group commit consists only of appends, and is large enough to be written directly to
+     * segments.
+     */
     boolean isPlaced() {
         return hasAppendsOnly && bytes >= placedBytesMin;
     }

@@ -41,7 +41,7 @@ public interface Journal extends Closeable {
 
     /**
      * Returns the total size of all commands since the journal was opened, including batches written directly to
-     * segments. The growth since the last checkpoint is the amount that a restart would have to replay.
+     * segments. The growth of this number since the last checkpoint is the amount that a restart would have to replay.
      */
     long bytesWritten();
 

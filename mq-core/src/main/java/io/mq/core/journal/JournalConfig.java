@@ -6,8 +6,8 @@ package io.mq.core.journal;
  * @param fileBytes the size of each preallocated file
  * @param groupCommitBytesMax the maximum size of a group commit, unless a single command is larger
  * @param queueBytesMax the maximum total size of the queued commands; further commands are refused
- * @param placedBytesMin the threshold for journaling by reference: if a group commit appends at least this much to a
- *     partition, the batches are fsynced into the segment and only their headers are journaled
+ * @param placedBytesMin if a group commit appends at least this much to a partition, the batches are fsynced into the
+ *     segment and only their headers are journaled
  */
 public record JournalConfig(int fileBytes, int groupCommitBytesMax, int queueBytesMax, int placedBytesMin) {
 

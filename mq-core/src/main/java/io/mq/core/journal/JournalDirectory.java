@@ -22,7 +22,8 @@ final class JournalDirectory {
     private static final String SPARE = ".spare";
 
     /**
-     * Spare files beyond this number are deleted. A steady load needs only the current file, the next and one spare.
+     * The maximum number of old journal files kept for reuse; further ones are deleted. A steady load needs only the
+     * current file, the next file and one spare.
      */
     private static final int SPARES_MAX = 1;
 

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Manages the files of an open journal: the current file, the next file that is prepared in the background, and the
- * full files that must be kept until a checkpoint covers them.
+ * Manages the files of an open journal: the current file, the next file and the full files. The next file is
+ * preallocated in the background. A full file is kept until a checkpoint covers its commands.
  *
  * <p>Any thread may call {@link #release} and {@link #bytesWritten}. The other methods are for the writer thread.
  */
@@ -45,7 +45,7 @@ final class JournalFiles implements Closeable {
     /** The file being written. Used only by the writer thread. */
     private JournalFile current;
 
-    /** The next file, or empty if the disk was too full to create it. Used only by the writer thread. */
+    /** The preallocated next file, or empty if the disk was too full to create it. Used only by the writer thread. */
     private CompletableFuture<Optional<JournalFile>> prepared;
 
     /** The index of the last fsynced command. Used only by the writer thread. */
@@ -163,7 +163,7 @@ final class JournalFiles implements Closeable {
     private Optional<JournalFile> takePrepared() throws IOException {
         try {
             if (prepared.join().isEmpty()) {
-                // The disk was full at the last attempt, so try again. Other failures are not retried.
+                // The disk was too full to preallocate the next file, so try again. Other failures are not retried.
                 prepareNext();
             }
             return prepared.join();

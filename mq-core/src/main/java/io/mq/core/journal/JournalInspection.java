@@ -18,7 +18,7 @@ public final class JournalInspection {
     /**
      * The result of inspecting one file.
      *
-     * @param firstIndex the first index of the first intact block, or 0 if no block is intact
+     * @param firstIndex the index of the first command in the first intact block, or 0 if no block is intact
      * @param nextIndex the index that follows the last intact block
      * @param bytes the total size of the intact blocks
      * @param damage describes a corrupt file header, or the first corrupt block that is followed by an intact block

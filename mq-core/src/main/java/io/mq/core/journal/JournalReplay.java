@@ -39,7 +39,7 @@ public final class JournalReplay {
     /** The index of the next command to apply. */
     private long expectedIndex;
 
-    /** The index that follows the highest index seen in the journal so far. */
+    /** One more than the highest command index read from the journal so far. */
     private long reachedIndex;
 
     private long commands;
@@ -179,7 +179,8 @@ public final class JournalReplay {
         try {
             stateMachine.apply(index, command);
         } catch (BrokerException refused) {
-            // The command was also refused when first applied, and its client received the error then.
+            // Ignore the error. The command was also refused before the restart, and its client received the error
+            // then.
         }
     }
 

@@ -50,7 +50,7 @@ public abstract class QueuedJournal implements Journal {
     }
 
     /**
-     * The main loop of the journal thread. Processes the queue until it is
+     * The main loop of the journal thread. Processes the queue until the queue is
      * {@linkplain WorkQueue#isThrough closed and empty}.
      */
     abstract void take();

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
  * it.
  *
  * <p>The proposer thread takes all queued commands, up to a size limit, and proposes them as one log entry. When the
- * limit on in-flight entries is reached, new commands accumulate for the next entry. A single caller therefore never
- * waits for an entry to fill, and entries grow under load.
+ * limit on in-flight entries is reached, new commands accumulate for the next entry. Entries therefore grow under load,
+ * but the proposer never waits for more commands to fill an entry.
  *
  * <p>The Raft log's own thread applies committed entries in log order. Commands from the same node keep their
  * submission order. All commands in an entry share the entry's index.
@@ -154,13 +154,15 @@ public final class RaftJournal extends QueuedJournal {
             inFlight.remove(self[0]);
             queue.settle(groupCommit);
         };
-        // Release the permit only after the futures are completed, because awaitNoneInFlight() relies on that order.
+        // Release the permit only after the futures are completed. awaitNoneInFlight() takes a free permit to mean that
+        // the proposal's callers have their results.
         Proposal proposal = new Proposal(groupCommit, onSettled, mayBeInFlight::release);
         self[0] = proposal;
         inFlight.add(proposal);
         log.propose(proposal);
         if (!isHealthy()) {
-            // The journal may have failed just before this proposal was added to inFlight, so that stop() missed it.
+            // If the journal failed just before this proposal was added to inFlight, stop() did not see the proposal.
+            // So fail the proposal here.
             proposal.doubt(queue.failure());
         }
     }
@@ -210,8 +212,8 @@ public final class RaftJournal extends QueuedJournal {
         }
 
         /**
-         * Copies an entry. The state machine retains and modifies the bytes that it applies, while the Raft log may
-         * still be sending the original to other nodes.
+         * Copies an entry. A copy is needed because the state machine retains and modifies the bytes that it applies,
+         * while the Raft log may still be sending the original to other nodes.
          */
         private static ByteBuffer copyOf(ByteBuffer entry) {
             return ByteBuffer.allocate(entry.remaining())
@@ -291,8 +293,8 @@ public final class RaftJournal extends QueuedJournal {
                 applied = position;
                 isRevealed = true;
             }
-            // The snapshot may include in-flight proposals. Those would never be applied individually, so fail all
-            // in-flight proposals with an unknown outcome.
+            // The snapshot may already contain the commands of in-flight proposals. This node would never apply those
+            // commands, so their futures would never complete. Fail all in-flight proposals with an unknown outcome.
             inFlight.forEach(proposal -> proposal.doubt(new IllegalStateException("a snapshot was installed")));
             return position;
         }

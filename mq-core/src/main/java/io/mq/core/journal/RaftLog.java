@@ -14,15 +14,18 @@ import java.nio.ByteBuffer;
  */
 public interface RaftLog extends Closeable {
 
-    /** The size at which the Raft log rolls to a new file, at the latest. The log is purged in whole files. */
+    /**
+     * The Raft log starts a new file when the current file reaches this size, or earlier. Old entries are deleted only
+     * in whole files.
+     */
     int FILE_BYTES_MAX = 1 << 20;
 
     /** A factory that opens a Raft log. */
     interface Opener {
 
         /**
-         * Opens the log. After this method returns, the replica receives all committed entries that follow its
-         * checkpoint.
+         * Opens the log. After this method returns, the replica receives all committed entries that follow the
+         * replica's checkpoint.
          */
         RaftLog open(Replica replica) throws IOException;
     }

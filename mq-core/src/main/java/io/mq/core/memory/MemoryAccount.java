@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Tracks the bytes in use in one {@link Share} of the memory budget. A request larger than the limit is granted if the
- * account is otherwise empty, so every stored message can be read regardless of the limit.
+ * Tracks the bytes in use in one {@link Share} of the memory budget. A request larger than the limit is granted if no
+ * other bytes are in use. This keeps a stored message readable even if it is larger than the limit.
  *
  * <p>Thread-safe and non-blocking. Acquiring and releasing bytes is lock-free unless there are waiters.
  */
@@ -35,7 +35,10 @@ public final class MemoryAccount {
     /** The size of {@link #waiting}, readable without the lock. */
     private volatile int waitingCount;
 
-    /** The resume callbacks of streams that paused because half of the share is in use. Guarded by {@code this}. */
+    /**
+     * The callbacks that resume paused streams. A stream pauses once half of this memory share is in use. Guarded by
+     * {@code this}.
+     */
     private final Set<Runnable> paused = new LinkedHashSet<>();
 
     /** Whether {@link #paused} has entries, readable without the lock. */
@@ -88,7 +91,8 @@ public final class MemoryAccount {
 
     /**
      * Returns whether a stream may read its next request. A stream learns a request's size only by reading it, so
-     * reading pauses once half of the share is in use. The other half absorbs the reads already under way.
+     * reading pauses once half of the share is in use. The other half is left for the requests that are already being
+     * read.
      *
      * @param resume if the result is false, runs once when memory is available again; it runs on the thread that frees
      *     the memory, so it must only schedule work on another thread
@@ -232,8 +236,8 @@ public final class MemoryAccount {
          * Returns a future that completes when the reservation is granted. It never completes if the reservation is
          * closed first.
          *
-         * @param executor runs the future's callbacks, because the thread that frees memory may be the journal thread
-         *     or an event loop
+         * @param executor runs the future's callbacks. They must not run on the thread that frees the memory, which may
+         *     be the journal thread or an event loop
          */
         public CompletableFuture<Void> granted(Executor executor) {
             return granted.thenRunAsync(() -> {}, executor);

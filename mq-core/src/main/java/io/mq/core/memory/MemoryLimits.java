@@ -21,11 +21,14 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
 
     private static final long LARGE_READS_BYTES_MIN = 16 * MIB;
 
-    /** The minimum total size of the shares in {@link #HEAP_PERCENT}, even if less heap remains. */
+    /**
+     * The shares in {@link #HEAP_PERCENT} together get at least this many bytes, even if less heap is left for them.
+     */
     private static final long DIVIDED_BYTES_MIN = 40 * MIB;
 
     /**
-     * Each share's percentage of the heap that remains after the reserve, the queue state, large reads and the caches.
+     * Each share's percentage of the remaining heap. That is the heap minus the memory for the idle server, the queue
+     * state, large reads and the caches.
      */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
             Share.JOURNAL, 21,
@@ -45,8 +48,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
             Share.FORWARDING, 15);
 
     /**
-     * The default cap on each in-flight share, regardless of the heap size. More bytes in flight would only add
-     * latency.
+     * The default cap on each share that holds data in flight, regardless of the heap size. More bytes in flight would
+     * only add latency.
      */
     private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
 
@@ -100,8 +103,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     }
 
     /**
-     * Adds 50% to the queue state limit. Queues stop reading ahead at the limit, but their state can still grow by half
-     * when messages fail.
+     * Adds 50% to the queue state limit. At the limit, queue groups stop loading further messages. But their state can
+     * still grow by 50% if the messages already loaded fail.
      */
     private static long withOvershoot(long queueStateBytes) {
         return queueStateBytes + queueStateBytes / 2;

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A thread pool for reading stored batches, with admission control for large batches. A task learns a batch's size only
- * while it runs. For a large batch, the task waits for memory in {@link Share#LARGE_READS} and holds it until the task
- * ends, and the pool adds a thread in the meantime. Large batches therefore neither exhaust the heap nor delay reads of
- * small batches.
+ * while it runs. Before loading a large batch, the task waits for memory in {@link Share#LARGE_READS}, and holds that
+ * memory until the task ends. The pool has one extra thread for each such task. Large batches therefore neither exhaust
+ * the heap nor delay reads of small batches.
  *
  * <p>The static methods apply to the calling thread's current task, and have no effect on threads outside such a pool.
  */
@@ -21,7 +21,10 @@ public final class ReadPool extends ThreadPoolExecutor {
     /** A batch may be in memory three times: in stored, decrypted and decompressed form. */
     private static final int COPIES = 3;
 
-    /** The maximum number of threads added for large reads. Beyond that, small reads queue behind the large ones. */
+    /**
+     * The maximum number of threads added for large reads. Once all of them are in use, small reads queue behind the
+     * large ones.
+     */
     private static final int EXTRA_THREADS_MAX = 256;
 
     private static final ThreadLocal<Task> CURRENT = new ThreadLocal<>();
@@ -29,7 +32,7 @@ public final class ReadPool extends ThreadPoolExecutor {
     private final int threads;
     private final MemoryAccount memory;
 
-    /** The number of tasks that hold or wait for large-read memory. Guarded by {@code this}. */
+    /** The number of tasks that hold or wait for memory for a large batch. Guarded by {@code this}. */
     private int largeTasks;
 
     /** The memory reservation of the task that a thread is currently running. */
@@ -86,8 +89,8 @@ public final class ReadPool extends ThreadPoolExecutor {
     }
 
     /**
-     * Returns whether the current task holds large-read memory. Such a task should finish soon, because other tasks may
-     * be waiting for that memory.
+     * Returns whether the current task holds memory for a large batch. Such a task should finish soon, because other
+     * tasks may be waiting for that memory.
      */
     public static boolean isAdmitted() {
         Task task = CURRENT.get();
@@ -107,8 +110,8 @@ public final class ReadPool extends ThreadPoolExecutor {
     }
 
     /**
-     * Adjusts the pool size to the number of large tasks. Shrinking is safe for file I/O, because it interrupts only
-     * idle threads.
+     * Adjusts the pool size to the number of tasks that read large batches. Shrinking is safe for file I/O, because the
+     * pool interrupts only idle threads.
      */
     private synchronized void resize(int change) {
         largeTasks += change;

@@ -30,8 +30,8 @@ public enum Share {
     }
 
     /**
-     * Returns false for a share of direct memory. By default, the JVM's direct memory limit equals the maximum heap
-     * size.
+     * Returns true for a share of the heap, and false for a share of direct memory. By default, the JVM's direct memory
+     * limit equals the maximum heap size.
      */
     public boolean isOnHeap() {
         return isOnHeap;

@@ -203,7 +203,7 @@ final class BatchScanner {
         }
     }
 
-    /** Throws if the offset is in a corrupt batch that the preceding {@link #seek} skipped. */
+    /** Throws if the offset lies in a corrupt batch. Call this after {@link #seek}, which skips such batches. */
     void requireNotSkipped(long offset) throws CorruptFileException {
         if (skipped != null && offset < batchBaseOffset) {
             throw skipped;

@@ -31,7 +31,8 @@ public final class LogCursor {
     }
 
     /**
-     * Moves to an offset, and caches its file position, which is derived from a previously read slice.
+     * Moves to an offset, and caches the offset's file position. The position is computed from a slice that was read
+     * earlier.
      *
      * @param bytesBefore the number of bytes in the slice before the batch that contains the offset
      */

@@ -47,8 +47,9 @@ public final class LogPiece {
         try {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
-            // If the segment is corrupt, rely on the next segment's timestamp, or retention would never delete it. If
-            // the file was merely replaced during the read, keep the segment until the next retention run.
+            // The segment is unreadable. If it is corrupt, return false, so that the next segment's timestamp decides;
+            // otherwise retention would never delete it. If its file was only replaced during the read, return true,
+            // which keeps the segment until the next retention run.
             return segment.isReplaced();
         }
     }

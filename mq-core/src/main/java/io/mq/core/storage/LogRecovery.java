@@ -12,8 +12,9 @@ import java.util.Set;
 
 /**
  * Recovers a log's files at startup, so that they match the checkpoint plus the journal replay. Data written after the
- * checkpoint is kept during the replay, because the journal may refer to large batches in it. Any data that the replay
- * does not account for was never acknowledged, and is truncated afterwards.
+ * checkpoint is kept during the replay, because large batches are stored only in the segments and the journal just
+ * refers to them. After the replay, any data that no command accounts for is truncated. Such data was never
+ * acknowledged.
  *
  * <p>Not thread-safe.
  */
@@ -118,8 +119,8 @@ final class LogRecovery {
             leftover.delete();
         }
         if (!leftovers.isEmpty()) {
-            // Make the deletions durable. A file that reappeared after a power failure could be mistaken for a valid
-            // segment once the log has grown past its base offset.
+            // Make the deletions durable. Otherwise a deleted file could reappear after a power failure. If the log had
+            // grown past that file's base offset, the file would be mistaken for a valid segment.
             storage.disk().forceDirectory(directory);
         }
         return cutBytes;

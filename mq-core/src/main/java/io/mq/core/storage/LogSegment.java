@@ -48,13 +48,19 @@ final class LogSegment {
     /** Whether the segment is closed to further appends. Used only by the writer. */
     private boolean isSealed;
 
-    /** Whether a rewritten file, with different batch positions, has replaced this file or is about to. */
+    /**
+     * Whether this segment's file has been replaced by a rewritten file, or is about to be. Batches have different
+     * positions in the rewritten file.
+     */
     private volatile boolean isReplaced;
 
     /** Whether the segment's batches are encrypted, or null if that has not been checked yet. */
     private volatile Boolean isEncrypted;
 
-    /** The indexes of an active segment. Null once the segment is complete, so that old segments use little memory. */
+    /**
+     * The indexes of an active segment. Null once the segment accepts no more appends and is fully written, so that old
+     * segments use little memory.
+     */
     private volatile SegmentIndexes growing;
 
     private LogSegment(OpenFiles files, Path directory, long baseOffset, int size, SegmentIndexes growing) {
@@ -129,7 +135,10 @@ final class LogSegment {
         reserved += batch.sizeInBytes();
     }
 
-    /** Writes previously reserved batches, in order. Readers do not see them until {@link #show} is called. */
+    /**
+     * Writes batches, in order, to the file space reserved for them. Readers do not see them until {@link #show} is
+     * called.
+     */
     void write(List<RecordBatch> batches, ByteBuffer gather) throws IOException {
         try (OpenFiles.Lease lease = files.acquireOrCreate(file)) {
             lease.markDirty();
@@ -244,7 +253,7 @@ final class LogSegment {
     }
 
     /**
-     * Reads, during recovery, a large batch that was written directly to this segment before the restart. The batch is
+     * During recovery, reads a large batch that was written directly to this segment before the restart. The batch is
      * expected at the next append position.
      *
      * @param header the batch header that the journal recorded
@@ -404,7 +413,7 @@ final class LogSegment {
     }
 
     /**
-     * Verifies the batches that start within {@code bytesMax} bytes of the batch at file position {@code from}.
+     * Verifies about {@code bytesMax} bytes of whole batches, starting with the batch at file position {@code from}.
      *
      * @return the file position of the next batch to verify, or {@link #size()} if no batches remain
      * @throws CorruptFileException at the first corrupt batch
@@ -420,7 +429,9 @@ final class LogSegment {
         }
     }
 
-    /** Truncates the file to the reserved size, and drops the index entries that point into the removed data. */
+    /**
+     * Truncates the file after the last appended batch, and drops the index entries that point into the removed data.
+     */
     void cutBack() throws IOException {
         if (!files.disk().exists(file) || files.disk().size(file) <= reserved) {
             return;

@@ -36,7 +36,10 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
         return new LogSlice(segmentBase, position, first, bytes.slice(0, sizeOf(first)));
     }
 
-    /** Returns a slice that holds the decrypted form of these batches, but keeps the stored segment and position. */
+    /**
+     * Returns a slice with the decrypted batches. Its segment and file position still refer to the encrypted batches on
+     * disk.
+     */
     public LogSlice opened(List<RecordBatch> opened, ByteBuffer openedBytes) {
         return new LogSlice(segmentBase, position, opened, openedBytes);
     }

@@ -12,7 +12,10 @@ import java.util.TreeMap;
  */
 public final class OffsetRanges {
 
-    /** Kept small, because every log has such a set. A log needs one range at its end, and one per lagging reader. */
+    /**
+     * The maximum number of ranges. It is small, because every log has such a set. A log needs one range at its end,
+     * and one per lagging reader.
+     */
     private static final int RANGES_MAX = 8;
 
     /**
@@ -29,7 +32,8 @@ public final class OffsetRanges {
         }
         ends.merge(from, to, Math::max);
         if (ends.size() > RANGES_MAX) {
-            // Drop the shortest range, but never the range just added to, because that range is likely to keep growing.
+            // Drop the shortest range. Exempt the range that has just received offsets, because it is likely to keep
+            // growing.
             ends.remove(Collections.min(
                             ends.entrySet(),
                             Comparator.comparingLong(range ->

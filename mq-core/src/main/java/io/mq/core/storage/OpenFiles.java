@@ -56,7 +56,7 @@ public final class OpenFiles implements Closeable {
         private int users;
 
         /**
-         * Whether the file was removed from the cache, so that its last user must close it. Guarded by the enclosing
+         * Whether the file was removed from the cache. If so, its last user must close it. Guarded by the enclosing
          * {@link OpenFiles}.
          */
         private boolean isEvicted;
@@ -160,7 +160,9 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    /** Removes a file that is about to be deleted from the cache. The file is closed once it is no longer in use. */
+    /**
+     * Removes a file from the cache before the caller deletes the file. The file is closed once it is no longer in use.
+     */
     void forget(Path path) throws IOException {
         Lease lease;
         boolean isUnused;

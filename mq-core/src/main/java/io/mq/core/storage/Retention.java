@@ -25,7 +25,8 @@ public final class Retention {
         long oldestMillis = now.minus(retention).toEpochMilli();
         long newStart = log.start();
         List<LogPiece> pieces = log.pieces();
-        // Count only live segments. Expired segments may still be on disk until the next checkpoint.
+        // Count only the segments that retention has not expired yet. Expired segments stay on disk until the next
+        // checkpoint.
         long bytes = pieces.stream().mapToLong(LogPiece::bytes).sum();
         for (LogPiece piece : pieces) {
             boolean isSurplus = bytes - piece.bytes() >= retentionBytes;

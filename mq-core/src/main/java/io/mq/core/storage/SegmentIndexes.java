@@ -12,7 +12,9 @@ final class SegmentIndexes {
     private static final String OFFSETS_SUFFIX = ".index";
     private static final String TIMES_SUFFIX = ".timeindex";
 
-    /** The minimum distance between indexed batches. A lookup scans about this many bytes of the segment at most. */
+    /**
+     * The minimum number of bytes between two indexed batches. It is also roughly the most that a lookup has to scan.
+     */
     private static final int INTERVAL_BYTES = 16 << 10;
 
     private final SparseIndex offsets;
@@ -38,7 +40,10 @@ final class SegmentIndexes {
         this.lastTimeKey = maxTime;
     }
 
-    /** Opens the indexes of an active segment. Stored entries beyond its size or end offset are discarded. */
+    /**
+     * Opens the indexes of an active segment. Index entries that point beyond the segment's size or end offset are
+     * discarded.
+     */
     static SegmentIndexes growing(
             OpenFiles files, Path directory, long segmentBase, int size, long endOffset, long maxTime) {
         return new SegmentIndexes(files, directory, segmentBase, size, endOffset, maxTime);
@@ -63,7 +68,10 @@ final class SegmentIndexes {
         }
     }
 
-    /** Returns the file position of a batch at or before the batch that contains {@code offset}. */
+    /**
+     * Returns the file position from which to scan for {@code offset}. This is the start of the batch that contains the
+     * offset, or of an earlier batch.
+     */
     int positionBefore(long offset) throws IOException {
         return (int) offsets.floor(offset, 0);
     }
@@ -87,7 +95,7 @@ final class SegmentIndexes {
         times.flush();
     }
 
-    /** Drops the entries that point beyond the end that the segment had when it was opened. */
+    /** Drops stale index entries: those that point beyond where the segment ended when it was opened. */
     void cutBack() throws IOException {
         offsets.cutBack();
         times.cutBack();

@@ -57,8 +57,8 @@ final class SegmentList {
     }
 
     /**
-     * Returns whether a segment is still in the list, waiting for any replacement in progress. Always returns true
-     * after the log has been deleted.
+     * Returns whether a segment is still in the list. If a segment's file is being replaced, waits for that to finish
+     * first. Always returns true after the log has been deleted.
      */
     synchronized boolean isPresent(LogSegment segment) {
         return isDeleted || List.of(segments).contains(segment);

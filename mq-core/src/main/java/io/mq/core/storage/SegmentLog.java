@@ -59,8 +59,8 @@ public final class SegmentLog {
     private boolean hasDirectory;
 
     /**
-     * Whether the parent's entry for the log's directory has been fsynced. Starts as false, because an earlier process
-     * may have created the directory without an fsync.
+     * Whether the creation of the log's directory is durable, which requires an fsync of the parent directory. Starts
+     * as false, because an earlier process may have created the directory without an fsync.
      */
     private volatile boolean isDirectoryForced;
 
@@ -68,8 +68,8 @@ public final class SegmentLog {
     private LogRecovery recovery;
 
     /**
-     * The log's state in the last checkpoint. Recovery reads from that state's start offset and appends to its active
-     * segment, so those segments must be kept until the next checkpoint.
+     * The log's state in the last checkpoint. Recovery would start from this state. Its active segment and all segments
+     * from its start offset onwards must therefore be kept until the next checkpoint.
      */
     private volatile LogState checkpointed;
 
@@ -177,8 +177,8 @@ public final class SegmentLog {
     }
 
     /**
-     * Reads, during recovery, a batch that was {@linkplain #forceIntoSegment written directly to its segment}. The
-     * batch is expected at the next append position. The caller must then pass it to {@link #append}.
+     * During recovery, reads a batch that was {@linkplain #forceIntoSegment written directly to its segment}. The batch
+     * is expected at the next append position. The caller must then pass it to {@link #append}.
      *
      * @param header the batch header that the journal recorded
      * @throws CorruptFileException if the batch is missing or corrupt
@@ -257,8 +257,8 @@ public final class SegmentLog {
     }
 
     /**
-     * Creates the partition's directory without an fsync, because a single group commit may contain the first messages
-     * of thousands of partitions.
+     * Creates the partition's directory without an fsync. One group commit may contain the first messages of thousands
+     * of partitions, and an fsync for each would be too slow.
      */
     private void createDirectory() throws IOException {
         if (!hasDirectory) {
@@ -328,8 +328,8 @@ public final class SegmentLog {
         LogSlice slice = readStored(cursor, bytesMax, buffers);
         int largest = slice.largestUncompressedSize();
         boolean mayWait = ReadPool.needsAdmission(largest);
-        // A large read may have to wait for admission. Drop the batches and read them again afterwards, so that a
-        // waiting thread does not keep them in memory.
+        // A read of a large batch may have to wait for memory. Discard the batches before the wait and read them again
+        // afterwards, so that the waiting thread does not keep them on the heap.
         slice = mayWait ? LogSlice.EMPTY : slice;
         ReadPool.admit(largest);
         return mayWait ? readStored(cursor, bytesMax, buffers) : slice;
@@ -364,7 +364,8 @@ public final class SegmentLog {
                     throw new OffsetOutOfRangeException(offset, start, end);
                 }
             }
-            // Retry if the cached position may be stale or the segment was replaced, since a rewrite moves batches.
+            // Rewriting a segment moves its batches, which can look like corruption. So retry if the cursor had a
+            // cached file position, or if the segment was replaced.
             if (!cursor.forgetPlace() && segments.isPresent(segment)) {
                 throw damage != null ? damage : notFound(segment, offset);
             }
@@ -435,7 +436,10 @@ public final class SegmentLog {
         }
     }
 
-    /** Returns the next offset that may be readable, given an offset at which {@link #read} found corruption. */
+    /**
+     * Returns the offset at which a reader can try to continue after {@link #read} found corruption at the given
+     * offset.
+     */
     public long endOfDamage(long offset) {
         try {
             return offset < start

@@ -46,7 +46,10 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
         return place("incoming");
     }
 
-    /** Returns the directory for the snapshot files, other than segments, that other nodes fetch from this node. */
+    /**
+     * Returns the directory for the snapshot files that other nodes fetch from this node. Segments are not copied
+     * there.
+     */
     public Path outgoing() {
         return place("outgoing");
     }
@@ -72,8 +75,8 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
     }
 
     /**
-     * Returns a topic's directory. Its name includes the topic id, to distinguish a recreated topic from its
-     * predecessor, and topics whose names differ only in case.
+     * Returns a topic's directory. Its name includes the topic id. The id distinguishes a recreated topic from the
+     * deleted one, and also topics whose names differ only in case.
      */
     public Path topic(Topic topic) {
         String name = topic.name();

@@ -43,7 +43,10 @@ final class SparseIndex {
     private final OpenFiles files;
     private final Path file;
 
-    /** The end of the segment when it was opened. Stored entries with this value or a higher value are stale. */
+    /**
+     * The end of the segment at the time when this index was opened. Entries found in the index file are stale if they
+     * point at or beyond that end.
+     */
     private final long valueLimitAtOpen;
 
     /** The number of entries in the file, or {@code UNKNOWN} before the first use. Guarded by {@code this}. */

@@ -17,7 +17,8 @@ import java.util.Queue;
 final class TailCache {
 
     /**
-     * The cache must fit at least this many batches, so a batch larger than that fraction of the budget is not cached.
+     * The cache must have room for at least this many batches. A batch larger than the budget divided by this number is
+     * not cached.
      */
     private static final int BATCHES_MIN = 8;
 
@@ -52,8 +53,8 @@ final class TailCache {
     }
 
     /**
-     * Copies a batch that is a small slice of a journal block or Raft entry, so that it does not retain the whole
-     * buffer.
+     * Copies a batch if it is a small slice of a journal block or Raft entry. Caching the slice would keep the whole
+     * block or entry in memory.
      */
     private static RecordBatch detached(RecordBatch batch) {
         return RecordBatch.wrap(Slices.detach(batch.bytes(), OVERHEAD_BYTES));

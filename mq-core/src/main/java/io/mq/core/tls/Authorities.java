@@ -15,7 +15,8 @@ record Authorities(List<X509Certificate> certificates) {
     static final Authorities NONE = new Authorities(List.of());
 
     /**
-     * Returns the first CA of this set that {@code others} also trusts, because it contains the CA or the CA's issuer.
+     * Returns the first CA of this set that {@code others} also trusts. A CA counts as trusted if {@code others}
+     * contains that CA or its issuer.
      */
     Optional<X509Certificate> firstUnder(Authorities others) {
         return certificates.stream()

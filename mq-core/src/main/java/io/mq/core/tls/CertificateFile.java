@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param keys the private keys
  * @param shown the certificates that can form the chain of a private key
- * @param trusted the certificates that can serve as trusted CAs; only a PKCS12 file separates the two lists
+ * @param trusted the certificates that can serve as trusted CAs; the same as {@code shown}, except in a PKCS12 file
  */
 record CertificateFile(
         SettingFile file, List<PrivateKey> keys, List<X509Certificate> shown, List<X509Certificate> trusted) {

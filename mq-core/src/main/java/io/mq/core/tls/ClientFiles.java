@@ -57,8 +57,8 @@ final class ClientFiles {
     }
 
     /**
-     * Loads the client CAs and rejects any CA that the nodes also trust. A certificate from the node CA identifies its
-     * holder as a node, which has all permissions.
+     * Loads the CAs for client certificates, and rejects any CA that is also trusted for node certificates. A client
+     * with a certificate from such a CA would count as a node, and nodes have all permissions.
      */
     private static Authorities authorities(CertificateFile file, Optional<LiveCertificates> forNodes) {
         Authorities authorities = file.authorities();

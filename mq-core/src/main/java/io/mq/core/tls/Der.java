@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param whole the complete encoding, which consists of tag, length and contents
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
 record Der(int tag, byte[] contents, byte[] whole) {
 
     static final int INTEGER = 0x02;

@@ -77,7 +77,8 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
 
     /**
      * Rejects a chain with a missing intermediate certificate. The root CA may be omitted, because clients already have
-     * it. But if the chain ends before a root and the file has unused certificates, a link is missing.
+     * it. An intermediate counts as missing if the chain does not reach a root although the file contains further
+     * certificates.
      */
     private static void requireNoGap(X509Certificate last, List<X509Certificate> others, CertificateFile certificates) {
         if (!others.isEmpty() && !vouches(last, last)) {

@@ -29,16 +29,19 @@ public final class LiveCertificates {
 
     private static final Logger LOG = System.getLogger(LiveCertificates.class.getName());
 
-    /** The earliest warning before a certificate expires. This leaves enough time for a manual renewal. */
+    /** Warnings start at most this long before a certificate expires. This leaves enough time for a manual renewal. */
     private static final Duration NOTICE_MAX = Duration.ofDays(21);
 
     /**
-     * Expiry warnings start when a quarter of the lifetime is left. Automatic renewal usually happens with a third
-     * left, so it is overdue by then.
+     * Expiry warnings start when a quarter of a certificate's lifetime is left. Automatic renewal usually happens when
+     * a third is left, so a warning means that the renewal is overdue.
      */
     private static final int LIFETIME_PER_NOTICE = 4;
 
-    /** The number of expiry warnings logged during the warning period, which is one a day for {@link #NOTICE_MAX}. */
+    /**
+     * The number of expiry warnings logged during the warning period. If that period is {@link #NOTICE_MAX}, this is
+     * one warning per day.
+     */
     private static final int REMINDERS = 21;
 
     /**
@@ -179,7 +182,10 @@ public final class LiveCertificates {
         return now.isAfter(renewalDue());
     }
 
-    /** Describes a rejected reload or an approaching expiry that the operator must attend to, if there is one. */
+    /**
+     * Describes a problem that the operator must fix: changed files were rejected, or the certificate expires soon.
+     * Returns empty if there is no problem.
+     */
     public Optional<String> problem() {
         if (refusal.isPresent()) {
             return refusal;
@@ -199,8 +205,8 @@ public final class LiveCertificates {
     }
 
     /**
-     * Returns the time from which the log and the health check warn of the expiry. This is three weeks before the
-     * expiry, or a quarter of the lifetime before it if that is shorter.
+     * Returns the time from which the log and the health check warn of the expiry. The warning period is three weeks or
+     * a quarter of the certificate's lifetime, whichever is shorter.
      */
     public Instant renewalDue() {
         return contents.renewalDue();
@@ -211,7 +217,10 @@ public final class LiveCertificates {
         return contents.end();
     }
 
-    /** Returns the TLS rollout stage, which determines the connections between nodes that use these certificates. */
+    /**
+     * Returns the stage of the migration to TLS. The stage determines which connections between nodes use these
+     * certificates.
+     */
     public TlsStage stage() {
         return stage;
     }

@@ -57,8 +57,9 @@ public final class NodeDialing {
     }
 
     /**
-     * Trusts any certificate issued by the node CA, without host name verification. Any node may serve any call, and a
-     * node certificate names the cluster address, which can differ from the gRPC or HTTP address.
+     * Trusts any certificate issued by the node CA, without host name verification. The host name does not matter,
+     * because any node may serve any call. It might not match either: a node certificate names the cluster address,
+     * which can differ from the gRPC or HTTP address.
      */
     private static final class AnyNode extends X509ExtendedTrustManager {
 

@@ -22,7 +22,10 @@ public final class PeerCertificates {
     /** The capacity of each cache. It far exceeds the number of nodes, because every renewal adds a certificate. */
     private static final int REMEMBERED_MAX = 1_000;
 
-    /** Negative results are cached only briefly, because a node's certificate may just not be valid yet. */
+    /**
+     * How long the result "not a node" is cached. The time is short, because the certificate may belong to a node and
+     * be about to become valid.
+     */
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(1);
 
     private final Optional<LiveCertificates> forNodes;
@@ -81,7 +84,7 @@ public final class PeerCertificates {
         return holds(known.get(chain.get(0)));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A reload creates a new instance, which invalidates cached results.
+    @SuppressWarnings("ReferenceEquality") // A reload creates a new Authorities instance.
     private boolean holds(CachedValidation before) {
         return before != null
                 && before.by == forNodes.orElseThrow().contents().authorities()

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param headers the legacy RFC 1421 headers, or empty
  * @param contents the decoded DER bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
 record PemBlock(String label, String headers, byte[] contents) {
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");

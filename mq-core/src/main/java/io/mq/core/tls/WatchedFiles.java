@@ -22,7 +22,10 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
         this.reader = reader;
     }
 
-    /** Returns the parsed files, or empty if they have not changed since the last call, even if that call failed. */
+    /**
+     * Returns the parsed files, or empty if they have not changed since the last call. Files that failed to parse are
+     * not parsed again until they change.
+     */
     @Override
     public Optional<T> get() {
         byte[] latest = digest();

@@ -100,7 +100,7 @@ class EncryptionTest {
                 .join();
     }
 
-    /** Returns the files in the data directory. Files can be renamed while the node runs. */
+    /** Returns the files in the data directory. The running node may rename files during this call. */
     private Map<String, byte[]> files() {
         return files("");
     }

@@ -66,7 +66,10 @@ class FailingSubscriberTest {
         return new SubscribeRequest("t", "g", consumer, "", OptionalInt.empty(), StartPosition.EARLIEST);
     }
 
-    /** Simulates a connection that breaks in the middle of a message, so that reporting the end fails too. */
+    /**
+     * Simulates a connection that breaks in the middle of a message. Notifying the subscriber that its subscription has
+     * ended then fails too.
+     */
     private static final class Broken implements MessageSubscriber {
 
         @Override

@@ -81,7 +81,7 @@ class FeatureLevelTest {
         storeDataOfLevel(FeatureLevels.PAYLOADS);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();
 
-        // The level is checked once a second.
+        // The broker checks once a second whether it can raise the feature level.
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> described().featureLevel() == FeatureLevels.PAYLOADS);

@@ -272,7 +272,8 @@ class FilteredReadingTest {
         publish(compression, List.of(BRIEF, BRIEF));
         List<Long> alive = List.of(2L, 4L, 5L, 406L, 407L);
 
-        // After the restart, the log no longer remembers what the producer declared.
+        // Check before and after a restart, because a restart makes the log forget which batches were declared to have
+        // no TTL.
         for (int start = 0; start < 2; start++) {
             assertSubscriberGets("", alive);
             consume("", 1).awaitOffsets(alive);
@@ -299,7 +300,10 @@ class FilteredReadingTest {
         assertThat(fetchBatches(0)).isEmpty();
     }
 
-    /** Only a false declaration can prove that the broker did not read the records. */
+    /**
+     * The batch falsely declares that no record has a TTL. If its expired record is still delivered, the broker did not
+     * read the records.
+     */
     @Test
     void batchThatIsDeclaredWithoutATtlStaysUnread() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("k", "0 ", BRIEF)));

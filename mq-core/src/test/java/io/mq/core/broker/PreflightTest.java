@@ -14,7 +14,8 @@ class PreflightTest {
 
     @Test
     void nodeNeedsTwoClusterPortsAndNoThird() {
-        // Retry, because another process may be using a port just below the one that the OS assigns.
+        // The test needs the two ports below the one that the OS assigns. Retry if another process is using one of
+        // them.
         await().ignoreExceptions().untilAsserted(() -> {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = taken.getLocalPort();

@@ -149,7 +149,8 @@ class SeekTest {
     void noCommitOfWhatWasSentBeforeGetsPastASeek() {
         RecordingSubscriber subscriber = new RecordingSubscriber(0);
         Subscription subscription = fixture.join("g", "c1", "t", subscriber);
-        // Before the first seek, even undelivered offsets may be committed, so the first round would prove nothing.
+        // Seek once in advance. Until a group's first seek, the broker accepts commits even of undelivered offsets, so
+        // the first round would prove nothing.
         seek("t", OptionalInt.of(0), StartPosition.EARLIEST);
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command that a later stage could not store unchanged is rejected before it is journaled. */
+/** A command is rejected before it is journaled if it has a value that could not be stored unchanged later. */
 class StorableCommandsTest {
 
     @TempDir

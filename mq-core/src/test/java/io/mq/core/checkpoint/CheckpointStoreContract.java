@@ -303,7 +303,7 @@ public abstract class CheckpointStoreContract {
         assertSaved(Deltas.at(1, 2).with(a).with(offset));
     }
 
-    /** The configuration allows metadata of this length. */
+    /** The settings can allow a committed offset to have metadata of this length. */
     @Test
     void longestMetadataIsKept() throws IOException {
         Topic a = topic(1, "a");
@@ -379,7 +379,7 @@ public abstract class CheckpointStoreContract {
                 Deltas.at(2, 2).with(later).with(key, ONE_BATCH).image());
     }
 
-    /** Two deltas saved one after the other are the same as both saved as one. */
+    /** Saving two deltas one after the other gives the same state as merging them and saving the result. */
     @Test
     void mergedDeltasLeaveTheSameAsTheirParts() throws IOException {
         int[] directories = new int[1];

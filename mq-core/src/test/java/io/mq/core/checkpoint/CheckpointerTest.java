@@ -269,8 +269,8 @@ class CheckpointerTest {
     }
 
     /**
-     * Such a checkpoint would cover segments that were never fsynced, and release the journal files that could restore
-     * them.
+     * A checkpoint after a failed fsync would cover segments that were never fsynced, and release the journal files
+     * that could restore them.
      */
     @Test
     void noCheckpointIsTakenAfterAFailedForce() {

@@ -22,7 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Builds state deltas without any files, and the state that results from applying a delta to an empty store. */
+/** Builds state deltas without using files. Also builds the state that an empty store has after saving such a delta. */
 public final class Deltas {
 
     private static final int TOPICS = 4;

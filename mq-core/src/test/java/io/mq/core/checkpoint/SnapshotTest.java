@@ -166,7 +166,8 @@ class SnapshotTest {
         assertThat(receiver.store.load()).isEqualTo(sender.store.load());
         assertThat(receiver.disk.files()).noneMatch(file -> file.toString().contains("incoming"));
         publish("later", 1);
-        // Delivery starts at the first entry. The receiver skips the entries that the snapshot contains.
+        // The simulated Raft log delivers all entries from the first. The receiver skips those that the snapshot
+        // contains.
         receiver.member.deliver(Integer.MAX_VALUE);
         assertThat(received()).hasSize(61);
     }

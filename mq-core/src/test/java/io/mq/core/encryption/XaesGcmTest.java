@@ -27,7 +27,7 @@ class XaesGcmTest {
     }
 
     /** Always generates the same nonce. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
     private record Repeated(byte[] nonce) implements RandomGenerator {
 
         @Override

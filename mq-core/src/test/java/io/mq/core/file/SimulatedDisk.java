@@ -54,8 +54,11 @@ public final class SimulatedDisk implements Disk {
         SOME
     }
 
-    /** A change to a file that is not fsynced yet. Null bytes mean a truncation to the position. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    /**
+     * A change to a file that is not fsynced yet. If {@code bytes} is null, the change truncates the file at
+     * {@code position}.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
     private record Pending(long position, byte[] bytes) {}
 
     private static final class Inode {
@@ -111,7 +114,7 @@ public final class SimulatedDisk implements Disk {
         survivors.forEach(
                 (name, inode) -> after.names.put(name, Inode.forced(survivingContent(inode, survival, random))));
         after.durableNames.putAll(after.names);
-        // A file whose deletion was not durable has kept its directory, too.
+        // If a deleted file reappears after the power failure, its directory must reappear too.
         survivors.keySet().stream().map(Path::getParent).distinct().forEach(after::createDirectories);
         return after;
     }
@@ -242,7 +245,7 @@ public final class SimulatedDisk implements Disk {
                 .toList();
     }
 
-    /** Directories are durable immediately. Losing one is simulated by losing its files. */
+    /** A new directory is durable immediately. To simulate the loss of a directory, this disk loses the files in it. */
     @Override
     public synchronized void createDirectories(Path directory) {
         for (Path each = directory; each != null; each = each.getParent()) {

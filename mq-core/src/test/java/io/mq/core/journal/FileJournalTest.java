@@ -162,7 +162,10 @@ class FileJournalTest {
         assertThat(recoverable()).isEqualTo(taken);
     }
 
-    /** Submits commands until one is rejected. The disk has space only for the current file and the prepared one. */
+    /**
+     * Submits commands until one is rejected. The disk has space only for the current journal file and the preallocated
+     * next file.
+     */
     private static CompletableFuture<Boolean> fill(FileJournal journal, List<String> taken) {
         for (int i = 0; ; i++) {
             String text = i + "x".repeat(1000);

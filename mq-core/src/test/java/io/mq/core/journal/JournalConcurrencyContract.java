@@ -35,7 +35,7 @@ public abstract class JournalConcurrencyContract {
         void submit(int thread) throws Exception;
     }
 
-    /** Runs one submitter on each of many threads, starting together, then {@code meanwhile}, and waits for all. */
+    /** Starts {@code submitter} on many threads at once, runs {@code meanwhile}, and waits for all threads. */
     private static void race(Submitter submitter, Submitter meanwhile) throws Exception {
         CountDownLatch start = new CountDownLatch(1);
         List<CompletableFuture<Void>> threads = new ArrayList<>();
@@ -129,8 +129,8 @@ public abstract class JournalConcurrencyContract {
                             last = journal.submit(command("c" + thread));
                             futures.add(last);
                             futures.add(journal.view(position -> position));
-                            // Each view costs an fsync, so an unbounded backlog could outlast the deadline of the
-                            // close.
+                            // Wait regularly, to keep the queue short. Each view ends a group commit and so costs an
+                            // fsync, and a long queue could make close() time out.
                             if (++submitted % 20 == 0) {
                                 await(last);
                             }

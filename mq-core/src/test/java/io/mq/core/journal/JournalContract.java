@@ -47,7 +47,7 @@ public abstract class JournalContract {
     /** Prevents commands from becoming durable until {@link #releaseDurability} is called. */
     protected abstract void holdDurability();
 
-    /** Waits until the journal waits for a command to become durable. */
+    /** Blocks until the journal is stuck trying to make a command durable. */
     protected abstract void awaitHeldCommand();
 
     protected abstract void releaseDurability();

@@ -92,7 +92,7 @@ class JournalDamageTest {
 
     /**
      * Corruption in the last block is indistinguishable from a torn write, which was never acknowledged. Anywhere else,
-     * a flipped bit is either detected or in unused space.
+     * a flipped bit must be detected unless it lies in unused space.
      */
     @Test
     @Tag("slow")

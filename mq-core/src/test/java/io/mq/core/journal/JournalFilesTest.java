@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the life cycle of journal files: prepared, full, released and recycled. */
+/** Tests the life cycle of journal files: preallocated, full, released and recycled. */
 class JournalFilesTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -52,7 +52,10 @@ class JournalFilesTest {
         target.forceDirectory(DIRECTORY);
     }
 
-    /** If an older copy of the journal was restored, a spare file can hold newer commands than the journal. */
+    /**
+     * A recycled file still contains its old blocks. If the journal was restored from an older copy, those blocks can
+     * even have higher command indexes than the journal.
+     */
     @Test
     void blocksOfARecycledFilesFormerLifeAreNeverTakenForNewOnes() throws IOException {
         JournalTrace future = JournalTrace.of(8);
@@ -136,7 +139,8 @@ class JournalFilesTest {
     }
 
     /**
-     * A start mark is not fsynced. Until the new file has a block on disk, only the full file records the next index.
+     * A new file's start marker is not fsynced. Until the new file has a block on disk, recovery can learn the next
+     * command index only from the previous, full file.
      */
     @Test
     void fullFileIsNotReleasedBeforeTheNextOneHasABlockOnDisk() throws IOException {

@@ -106,7 +106,10 @@ class JournalReplayTest {
         assertThat(refusal(0)).hasMessageContaining("found no intact block before index ");
     }
 
-    /** A file gets its end mark only after the next file exists. */
+    /**
+     * A file gets its end marker only after the next file exists. An end marker in the last file therefore proves that
+     * a file is missing.
+     */
     @Test
     void missingNewestFileIsRefused() throws IOException {
         Path newest = trace.blocks().get(COMMANDS - 1).file();
@@ -161,7 +164,8 @@ class JournalReplayTest {
         try (FileJournal journal = JournalTrace.open(second, COMMANDS)) {
             journal.submit(command("in its place")).join();
         }
-        // As if the second process had been killed before it could retire the first one's files.
+        // Restore the old journal files, as if the second process had been killed before it could remove the files of
+        // the first process.
         for (int i = 0; i < old.size(); i++) {
             second.create(old.get(i)).close();
             second.setContent(old.get(i), contents.get(i));
@@ -203,7 +207,7 @@ class JournalReplayTest {
         assertThat(refusal(0)).hasMessageContaining("run 'mq inspect --data-dir DIR'");
     }
 
-    /** A length is checked against the file size before memory is allocated for it. */
+    /** A block's stated length is checked against the file size before memory is allocated for the block. */
     @ParameterizedTest
     @ValueSource(ints = {Integer.MAX_VALUE, Integer.MAX_VALUE - 40, -1, Integer.MIN_VALUE, 1 << 20})
     void lengthThatGoesPastTheFileIsNotBelieved(int length) throws IOException {

@@ -12,12 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A journal as a killed process leaves it: one block for each command, in files so small that there are several. */
+/**
+ * The journal files that a killed process leaves behind. Each command has its own block. The files are small, so that a
+ * few commands fill several files.
+ */
 final class JournalTrace {
 
     static final Path DIRECTORY = Path.of("/journal");
 
-    /** Four of the trace's commands fill a file. */
+    /** With these sizes, four of the commands that this class writes fill a journal file. */
     private static final JournalConfig CONFIG = new JournalConfig(6 << 10, 1 << 10, 1 << 20, 1 << 10);
 
     /** The location of a block, excluding its padding. */
@@ -77,7 +80,7 @@ final class JournalTrace {
         return machine.applied();
     }
 
-    /** The files that hold commands, and the one that is prepared, oldest first. */
+    /** Returns the journal files that hold commands, oldest first, followed by the preallocated next file. */
     List<Path> files() throws IOException {
         return JournalDirectory.journalFiles(disk, DIRECTORY);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A state machine that records the applied commands. It uses group deletions as commands, because they consist of one
+ * A state machine that records the applied commands. Tests submit group deletions, because such a command is just one
  * string of any length. A string that begins with "refuse" is rejected, and one that begins with "break" causes an
  * unexpected exception.
  */
@@ -53,7 +53,7 @@ public final class RecordingStateMachine implements StateMachine {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // All its commands return a Boolean.
+    @SuppressWarnings("unchecked") // All commands in these tests return a Boolean.
     public <R> R apply(long index, Command<R> command) {
         isApplying = true;
         String text = ((DeleteGroupCommand) command).group();

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A log that is shared by its members and never loses a committed entry. The leader's proposals commit immediately,
- * unless they are {@linkplain #leaveInDoubt left in doubt}. Followers receive entries when the test delivers them.
+ * A simulated Raft log that all members share. It never loses a committed entry. The leader's proposals commit
+ * immediately, unless they are {@linkplain #leaveInDoubt left in doubt}. Followers receive entries when the test
+ * delivers them.
  *
  * <p>Thread-safe.
  */

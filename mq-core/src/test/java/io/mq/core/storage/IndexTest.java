@@ -143,7 +143,8 @@ class IndexTest {
     }
 
     /**
-     * Writes a segment and all its index entries to disk, and returns a checkpoint that covers only its first batches.
+     * Writes a segment and all its index entries to disk, and returns a checkpoint that covers only the segment's first
+     * batches.
      */
     private static LogState writeTailBehindACheckpoint(SimulatedDisk on) throws IOException {
         LogFixture first = LogFixture.open(on, on, SEGMENT_BYTES, LogState.NEW);
@@ -158,8 +159,8 @@ class IndexTest {
     }
 
     /**
-     * A truncated tail may be rewritten with other batch sizes, so its old index entries would point into the middle of
-     * batches.
+     * After recovery truncates a segment, new batches of other sizes may take the freed space. The old index entries
+     * would then point into the middle of batches.
      */
     @Test
     void entriesOfATailThatWasCutOffAreNotBelieved() throws Exception {
@@ -181,7 +182,10 @@ class IndexTest {
         }
     }
 
-    /** A complete segment has no limit that would identify such stale entries. */
+    /**
+     * Recovery must remove the index entries of truncated batches from the file. Once the segment is complete, its
+     * index is opened without a check for stale entries.
+     */
     @Test
     void entriesOfATailThatWasCutOffAreNotBelievedInASegmentThatIsCompleteMeanwhile() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
@@ -202,7 +206,10 @@ class IndexTest {
         }
     }
 
-    /** The keys of the time index are running maxima, so no record before an entry is newer than the entry's key. */
+    /**
+     * Each key of the time index is the latest append time so far, so no record before an entry is newer than the
+     * entry's key.
+     */
     @Test
     void timesThatGoBackAndForthAreFoundAsByReadingEverything() {
         Seeds.forEach(10, random -> {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A partition's log on a simulated disk, with segments so small that there are several. */
+/** A partition's log on a simulated disk. The segments are small, so that a few records fill several segments. */
 public final class LogFixture {
 
     public static final Path DIRECTORY = Path.of("/log");

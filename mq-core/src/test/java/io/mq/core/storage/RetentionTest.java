@@ -120,7 +120,10 @@ class RetentionTest {
                 .isZero();
     }
 
-    /** The files are deleted by a later checkpoint, and retention may run again before that. */
+    /**
+     * Expired segments stay on disk until the next checkpoint. If retention runs again before then, it must not count
+     * their size.
+     */
     @Test
     void whatIsGivenUpAndStillOnDiskDoesNotCount() throws Exception {
         for (int repetition = 0; repetition < 5; repetition++) {

@@ -231,7 +231,7 @@ class SegmentLogTest {
         assertThat(log.offsetAtTime(TIME + 31)).isEqualTo(7);
     }
 
-    /** The search holds the list of segments while retention deletes their files. */
+    /** Retention can delete a segment's file after a search has obtained the list of segments. */
     @Test
     void searchByTimePassesOverASegmentThatIsDeletedMeanwhile() throws IOException {
         LogFixture cold = fixture.append(RECORDS_OF_THREE_SEGMENTS).reopened(fixture.forced());
@@ -326,7 +326,10 @@ class SegmentLogTest {
                                 assertThat(durable).isEqualTo(fixture.disk().content(file))));
     }
 
-    /** Otherwise a checkpoint of a thousand partitions would need two thousand fsyncs. */
+    /**
+     * If data that is already durable were fsynced again, a checkpoint of a thousand partitions would need two thousand
+     * fsyncs.
+     */
     @Test
     void forcePassesOverWhatIsOnDisk() throws IOException {
         fixture.append(1).forced();

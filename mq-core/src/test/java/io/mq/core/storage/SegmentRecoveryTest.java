@@ -71,7 +71,7 @@ class SegmentRecoveryTest {
         assertThat(found.append(60).payloads()).isEqualTo(expected(0, 80));
     }
 
-    /** A later checkpoint would mistake the deleted files for segments of the log. */
+    /** If the deleted files reappeared, a later checkpoint would mistake them for segments of the log. */
     @Test
     void deletedSegmentsDoNotComeBackAfterAPowerCut() throws Exception {
         LogState checkpoint = fixture.append(20).forced();

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rewrites segments with longer batches while readers are using them. */
+/** Rewrites segments while readers are using them. The rewrite makes each batch longer. */
 class SegmentRewriteTest {
 
     private static final int RECORDS = 60;
@@ -85,7 +85,7 @@ class SegmentRewriteTest {
         }
     }
 
-    /** The cursor's cached position refers to the old file. */
+    /** After the rewrite, the cursor's cached file position is stale, because it refers to the old file. */
     @Test
     void readerGoesOnWhereItWas() throws Exception {
         for (int offset = 1; offset < 14; offset++) {
@@ -182,7 +182,7 @@ class SegmentRewriteTest {
             fixture.log().deleteObsolete();
             assertThat(rewrite.advance(10_000)).isTrue();
         } catch (NoSuchFileException e) {
-            // The rewrite may also detect the deletion earlier.
+            // Also acceptable: the rewrite fails because the segment's file has been deleted.
         }
         assertThat(fixture.files(".log").get(0).toString()).doesNotContain("/00000000000000000000");
         assertThat(numbers(fixture, 30)).isEqualTo(numbersFrom(30));

@@ -59,7 +59,10 @@ class LiveCertificatesTest {
         return contents.identity().chain().get(0).getNotBefore().toInstant();
     }
 
-    /** Offers the six-day certificate early, and returns the problem that is reported until it starts. */
+    /**
+     * Offers the six-day certificate before it is valid, and returns the problem that is reported until it becomes
+     * valid.
+     */
     private Optional<String> problemWhileEarlyBy(Duration early) {
         LiveCertificates live = serving(ninetyDays);
         now = startOf(sixDays).minus(early);

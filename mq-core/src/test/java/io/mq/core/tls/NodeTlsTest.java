@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and clients have separate CAs, so neither can be mistaken for the other. */
+/** Nodes and clients have separate CAs, so a client cannot be mistaken for a node, or a node for a client. */
 class NodeTlsTest {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";

@@ -130,7 +130,10 @@ public final class TestAuthority {
         return certificates(settings);
     }
 
-    /** Returns the certificates of an outsider that trusts the nodes' public CA, but has a certificate from this CA. */
+    /**
+     * Returns the certificates of a peer outside the cluster. The peer trusts the same CAs as {@code node}, but its own
+     * certificate comes from this CA.
+     */
     public Optional<LiveCertificates> certificatesOfStranger(LiveCertificates node) {
         return certificates()
                 .map(own -> new LiveCertificates(

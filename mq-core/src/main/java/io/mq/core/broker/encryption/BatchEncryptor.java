@@ -20,7 +20,9 @@ public final class BatchEncryptor {
 
     private final Keyring keyring;
 
-    /** Topic keys that were submitted to their shard's journal but are not applied yet. Guarded by itself. */
+    /**
+     * Topic keys that were submitted to their shard's journal but are not applied yet. Guarded by the map's own lock.
+     */
     private final Map<Place, TopicKey> submitted = new HashMap<>();
 
     private record Place(int shard, int topicId) {}
@@ -46,7 +48,7 @@ public final class BatchEncryptor {
 
     /**
      * Returns the topic's key in this shard, or empty if none has been journaled yet. If the key is missing and this
-     * node is the leader, creates one for a later call to find.
+     * node is the leader, also starts creating the key, which a later call returns.
      */
     Optional<TopicKey> keyOf(Shard shard, int topicId) {
         Optional<TopicKey> known = shard.state().keys().ofTopic(topicId);
@@ -69,8 +71,8 @@ public final class BatchEncryptor {
             if (known.isPresent()) {
                 return known.get();
             }
-            // Wrap the key with the shard's master key, which all nodes have. This node's primary master key may be a
-            // different one.
+            // Wrap the topic key with the master key that the shard uses, because all nodes have that master key. It
+            // may differ from the first master key configured on this node.
             TopicKey key =
                     keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
             submitted.put(place, key);

@@ -35,8 +35,8 @@ public final class EncryptionMaintenance {
     private static final Logger LOG = System.getLogger(EncryptionMaintenance.class.getName());
 
     /**
-     * The maximum number of topic keys rewrapped per step. The commands share the journal with messages and should not
-     * delay them.
+     * The maximum number of topic keys rewrapped per step. The limit keeps the rewrap commands from delaying messages,
+     * which use the same journal.
      */
     private static final int KEYS_MAX = 100;
 
@@ -54,8 +54,8 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Returns the id of the master key that all shards should use. Once any shard has switched to a spare key, all
-     * shards follow, and none switches back.
+     * Returns the id of the master key that all shards should use. Shredding a topic switches one shard to a spare
+     * master key. All other shards must then switch to that key, and no shard switches back.
      */
     public Optional<Long> wantedKey() {
         return keyring.succession().stream()
@@ -118,8 +118,9 @@ public final class EncryptionMaintenance {
             }
             return;
         }
-        // Never rewrap a shredded topic's key with the new master key. This shard may still have that key, so wait
-        // until the catalog uses the new master key: by then the catalog has also applied the topic's deletion.
+        // A shredded topic's key must never be rewrapped with the new master key, but this shard may still hold such a
+        // topic key. So wait until the catalog uses the new master key. By then the catalog has deleted the topic, and
+        // the filter below skips its key.
         if (!uses(shards.catalog(), masterKeyId)) {
             return;
         }
@@ -172,8 +173,8 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Rejects the request if the cluster is new and encryption is configured but not active yet. This ensures that a
-     * cluster that had a master key from the beginning never stores plaintext.
+     * Throws if the cluster is new and has a master key configured, but encryption is not active yet. Rejecting
+     * requests during that time ensures that such a cluster never stores plaintext.
      */
     public void requireNotAwaited() {
         if (isAwaited()) {

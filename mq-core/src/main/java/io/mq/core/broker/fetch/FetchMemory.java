@@ -21,8 +21,8 @@ final class FetchMemory {
     private static final int HEADER_BYTES = 160;
 
     /**
-     * The memory needed per header byte. Headers are decoded to strings, and JSON escaping can expand one character to
-     * six.
+     * The bytes of memory needed for each byte of a header. Headers are decoded to strings, and JSON escaping can
+     * expand one character to six.
      */
     private static final int HEADER_COPIES = 8;
 
@@ -59,8 +59,9 @@ final class FetchMemory {
     }
 
     /**
-     * Checks the total against the budget. Message content normally shares the loaded buffers, so only the larger of
-     * the two sizes counts. Content can be larger if it comes from the batch cache.
+     * Checks the fetch's memory use against the budget. The messages normally point into the buffers loaded from the
+     * log, so only the larger of {@code contentBytes} and {@code loadedBytes} counts. The content can be the larger one
+     * if it comes from the batch cache.
      */
     private void check() {
         if (!budget.test(Math.max(loadedBytes, contentBytes) + overheadBytes)) {

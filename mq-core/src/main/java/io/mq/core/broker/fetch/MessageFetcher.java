@@ -37,8 +37,8 @@ import java.util.function.LongPredicate;
 
 /**
  * Fetches messages for callers without a subscription. Disk reads run on the delivery threads, which are never
- * interrupted, and callers get a future. Expired messages are skipped, so a result is empty only at the end of the
- * partition.
+ * interrupted, and callers get a future. A fetch reads on past expired messages, so its result is empty only at the end
+ * of the partition.
  *
  * <p>Thread-safe.
  */
@@ -79,9 +79,9 @@ public final class MessageFetcher {
     /**
      * Fetches messages within the caller's memory budget.
      *
-     * @param memory tests whether the call may hold the given total number of bytes, before more data is loaded. If
-     *     not, the fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if there are none.
-     *     Called with 0 when a step keeps no messages
+     * @param memory called before more data is loaded, with the total number of bytes that the fetch would then hold.
+     *     If the test fails, the fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if
+     *     there are none. Called with 0 to release the memory after a read that yielded no messages
      */
     public CompletableFuture<Fetched> fetch(
             String topicName,
@@ -175,7 +175,7 @@ public final class MessageFetcher {
      */
     private record Step<T>(T answer, long nextOffset) {}
 
-    /** A fetch in progress. It may take several steps to skip expired messages. */
+    /** A fetch in progress. It needs several read tasks if it has to skip many expired messages. */
     private record Call<T>(
             Topic topic, PartitionId partition, long deadlineNanos, LogRead<T> logRead, CompletableFuture<T> answer) {}
 
@@ -342,8 +342,8 @@ public final class MessageFetcher {
             }
             slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
         }
-        // After an empty result the client continues at the reported end offset. Reporting the current log end would
-        // skip messages appended since the read.
+        // After an empty result, the client continues at the reported end offset. So report the offset that was read.
+        // With the log's current end, the client would skip messages appended since the read.
         long end = messages.isEmpty() ? offset : log.end();
         return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
     }

@@ -19,9 +19,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which consumers this node may serve. The node accepts group members if it leads the shard that coordinates
- * their group, and fetch sessions if its replicas are up to date. When the node loses leadership, it ends the affected
- * subscriptions so that the consumers reconnect to the new leader.
+ * Decides which consumers this node may serve. The node accepts a group member if it is the group's coordinator, which
+ * means that it leads the shard for that group. The node accepts a fetch session, which only reads partitions, if its
+ * replicas are up to date. When the node loses leadership, it ends the affected subscriptions so that the consumers
+ * reconnect to the new leader.
  *
  * <p>Thread-safe.
  */
@@ -32,14 +33,14 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     private static final String NOT_LEADING = "this node is not the leader; retry";
 
     /**
-     * How long a new leader waits to catch up with all shards before it serves consumers anyway. One stalled shard must
-     * not block delivery from the others.
+     * How long a new leader waits to catch up with all shards before it serves consumers anyway. Without a limit, one
+     * stalled shard would block delivery from the others.
      */
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
 
     /**
-     * How long a replica may be without a leader and still serve consumers. An election takes less time, so after this
-     * period the node may be partitioned from the current leader.
+     * How long a replica may be without a leader and still serve consumers. An election takes less time, so a longer
+     * gap suggests that the network has cut this node off from the leader.
      */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
 
@@ -52,7 +53,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
 
     /**
-     * Whether this node accepts consumers as their coordinator, by shard number. Writes are guarded by {@code this}.
+     * For each shard number, whether this node currently acts as the coordinator of that shard's consumers. Writes are
+     * guarded by {@code this}.
      */
     private final AtomicReferenceArray<Boolean> isOpen;
 
@@ -78,7 +80,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     }
 
     /**
-     * Returns the error for a consumer if this node is not its coordinator, and empty otherwise.
+     * Returns the error with which to reject a consumer, or empty if this node is the consumer's coordinator.
      *
      * @param name the group name, or the topic name for a consumer without a group
      */
@@ -126,7 +128,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         } else if (shards.count() == 1) {
             isOpen.set(shard.number(), true);
         } else {
-            // Catch up first, because this node may not have applied the offsets that groups committed in other shards.
+            // Catch up with all shards before accepting consumers. Groups may have committed offsets in other shards
+            // that this node has not applied yet.
             var unused = shards.caughtUp()
                     .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> open(shard, failure));

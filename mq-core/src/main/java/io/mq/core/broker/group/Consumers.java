@@ -34,8 +34,8 @@ public final class Consumers {
     private final Supplier<String> nodeId;
 
     /**
-     * The counter for generated consumer ids. It is seeded from the clock to avoid duplicates, because consumers keep
-     * their ids when this node restarts.
+     * The counter for generated consumer ids. Consumers keep their ids when this node restarts, so the counter starts
+     * from the current time to avoid issuing an id twice.
      */
     private final AtomicLong unnamed;
 
@@ -79,7 +79,7 @@ public final class Consumers {
     }
 
     /**
-     * Opens a fetch session. The session delivers nothing until partitions are added to it.
+     * Opens a fetch session, which delivers the partitions that the consumer requests. A new session has no partitions.
      *
      * @param shard see {@link DeliveryRole.FetchServing}
      * @throws BrokerException for the same reasons as {@link #subscribe}

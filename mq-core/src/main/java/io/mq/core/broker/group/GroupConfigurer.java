@@ -57,9 +57,9 @@ public final class GroupConfigurer {
     }
 
     /**
-     * Changes a group's settings, and starts the group at the oldest message of each given topic that it does not read
-     * yet. If a topic is unknown, nothing changes. After any other failure the group may have only some of the topics,
-     * and repeating the call adds the rest.
+     * Changes a group's settings, and adds the given topics to the group. In each newly added topic, the group starts
+     * at the oldest message. If a topic is unknown, nothing changes. After any other failure, only some of the topics
+     * may have been added; repeating the call adds the rest.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
@@ -104,7 +104,9 @@ public final class GroupConfigurer {
         });
     }
 
-    /** Ensures that the group is a queue group, creating it if necessary. Fails if it is an existing log group. */
+    /**
+     * Ensures that the group is a queue group, creating it if necessary. Fails if a log group with this name exists.
+     */
     public CompletableFuture<GroupSettings> requireQueue(String group) {
         return configure(group, (before, exists) -> {
             if (!before.isQueue() && exists) {
@@ -122,8 +124,9 @@ public final class GroupConfigurer {
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
         limiter.requireValidName(group);
         Shard catalog = shards.catalog();
-        // Read the offsets before the settings. A queue group stores its settings first, so in the opposite order a new
-        // queue group could be mistaken for a log group.
+        // Read the offsets before the settings. A group with offsets but no settings counts as a log group, and a new
+        // queue group stores its settings before its offsets. Reading in the opposite order could therefore mistake a
+        // new queue group for a log group.
         return shards.caughtUp()
                 .thenApply(done -> hasBegun(group))
                 .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))

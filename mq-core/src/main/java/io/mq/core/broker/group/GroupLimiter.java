@@ -47,7 +47,7 @@ public final class GroupLimiter {
 
     /**
      * Checks that the group exists or can be created. At the group limit, evicts groups that have no members, commits
-     * or settings, because some applications use a new group name at every start.
+     * or settings. Such groups accumulate when an application uses a new group name at every start.
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
      */
@@ -94,8 +94,8 @@ public final class GroupLimiter {
     }
 
     private void forgetIfIdle(String group) {
-        // Check again after the barriers, which ensure that earlier commits are applied. The sequencer holds back later
-        // commits until the deletion is done.
+        // Check again that the group is idle, after the barriers have ensured that all earlier offset commits are
+        // applied. The sequencer holds back later commits until the deletion is done.
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()

@@ -48,7 +48,7 @@ public final class GroupRegistry {
     }
 
     /**
-     * Brings the group records in the shards that this node leads in line with the catalog. Must be called
+     * Updates the shards that this node leads, so that their group records match the catalog's. Must be called
      * periodically.
      */
     public void propagate() {
@@ -71,8 +71,8 @@ public final class GroupRegistry {
      */
     public void sweep() {
         Shard catalog = shards.catalog();
-        // While a shard installs a snapshot, its offsets appear to be missing. Its feature level is reset too, so the
-        // level check detects this case.
+        // While a shard installs a snapshot, its groups appear to have no offsets and must not be deleted. The
+        // installation also resets the shard's feature level, so checking the level detects this case.
         boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()

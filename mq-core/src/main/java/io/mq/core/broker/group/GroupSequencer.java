@@ -20,8 +20,8 @@ public final class GroupSequencer {
     /**
      * Runs an offset commit as soon as no change is in progress for the group.
      *
-     * @param submission validates and submits the commit; its exceptions are thrown to the caller, or fail the future
-     *     if the commit had to wait
+     * @param submission validates and submits the commit. If it runs immediately, its exceptions are thrown to the
+     *     caller; otherwise they fail the future
      */
     <R> CompletableFuture<R> commit(String group, Supplier<CompletableFuture<R>> submission) {
         return submit(group, submission, false);

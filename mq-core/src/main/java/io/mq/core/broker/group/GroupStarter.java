@@ -44,7 +44,8 @@ public final class GroupStarter implements GroupStarts {
     public CompletableFuture<Void> begin(
             String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, start);
-        // Switch threads to avoid a deadlock: the sequencer may block on a commit that needs a lock held by the caller.
+        // Switch threads to avoid a deadlock. The sequencer may wait for a running commit, and that commit may need a
+        // lock that the calling thread holds.
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
                         away -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),

@@ -111,8 +111,8 @@ public final class Groups {
         if (!shards.spreadsReaders()) {
             return attempt.get();
         }
-        // Retry a fenced commit. After a seek, the commit can arrive before another node reports that it has
-        // redelivered these messages.
+        // Retry a fenced commit. After a seek, messages may be committed only once they have been delivered again. If
+        // another node delivered them, the commit can arrive here before that node's report of the delivery.
         return Attempts.of(
                 () -> CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
                 failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.COMMIT_FENCED,
@@ -138,8 +138,8 @@ public final class Groups {
     }
 
     /**
-     * Commits an offset for a member whose coordinator may be another node. The generation is checked only by the
-     * partition's shard, when it applies the commit.
+     * Commits an offset for a member whose coordinator may be another node. The assignment's generation is not checked
+     * here; the partition's shard checks it when applying the commit.
      *
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */

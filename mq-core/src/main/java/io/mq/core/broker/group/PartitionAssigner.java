@@ -14,8 +14,9 @@ import io.mq.core.message.Topic;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Journals each partition assignment of a group as a new generation in the partition's shard. If two nodes both act as
- * the group coordinator, the later assignment fences the earlier one.
+ * Records each assignment of a partition to a group member in the journal of the partition's shard. Each assignment
+ * gets a new generation number. If two nodes both act as the group coordinator, the later assignment fences the earlier
+ * one.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -40,8 +41,8 @@ public final class PartitionAssigner implements GroupAssigner {
                         () -> submitAsCoordinator(shard, new AssignPartitionCommand(group, id, after)),
                         failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
                 .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
-                        // Keep consumers running on a full disk. The new generation is not journaled, so only the
-                        // coordinator fences the previous owner.
+                        // Keep consumers running on a full disk. The new generation is not journaled, so the shard
+                        // cannot fence the partition's previous owner; only the coordinator does.
                         ? CompletableFuture.completedFuture(
                                 Math.max(after, shard.state().offsets().generation(group, id)) + 1)
                         : CompletableFuture.failedFuture(failure));
@@ -52,8 +53,9 @@ public final class PartitionAssigner implements GroupAssigner {
     }
 
     /**
-     * Submits an assignment only if this node is still the group coordinator. Members move to a new coordinator one at
-     * a time and keep their partitions, so the old coordinator must not reassign those partitions.
+     * Submits an assignment only if this node is still the group coordinator. After a coordinator change, members leave
+     * this node one at a time, but keep their partitions at the new coordinator. This node must not give those
+     * partitions to the remaining members.
      */
     private CompletableFuture<Long> submitAsCoordinator(Shard shard, AssignPartitionCommand command) {
         return admission

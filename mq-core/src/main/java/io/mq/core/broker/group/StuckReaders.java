@@ -76,7 +76,7 @@ public final class StuckReaders {
                 .formatted(reader, end.times, end.offset, reader.topic, reader.partition, end.bytes, end.advice);
     }
 
-    /** Returns a message for each partition in which the group is stuck. The list is normally empty. */
+    /** Returns a warning for each partition in which the group is stuck. The list is normally empty. */
     synchronized List<String> problems(String group, List<GroupPartition> partitions) {
         return partitions.stream()
                 .map(partition -> problem(new Reader(group, "", partition.topic(), partition.partition()), partition))

@@ -41,7 +41,7 @@ public final class BrokerMaintenance {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** The interval of queue maintenance. Message delays, leases and long polls expire at most this much too late. */
+    /** The interval of queue maintenance. A message delay, lease or long poll can end late by up to this interval. */
     private static final Duration QUEUE_TICK = Duration.ofMillis(100);
 
     /**
@@ -151,8 +151,8 @@ public final class BrokerMaintenance {
         if (shards.count() > 1) {
             repeat(scheduler, "topic propagation", TICK, propagator::reconcile);
             repeat(scheduler, "group propagation", SECOND, registry::propagate);
-            // Raising the feature level can also move a group's coordinator, so reacting to leader changes is not
-            // enough.
+            // Check periodically and not only after leader changes, because raising the feature level can also move a
+            // group's coordinator to another node.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endElsewhere);
         }
         repeat(
@@ -186,7 +186,8 @@ public final class BrokerMaintenance {
             try {
                 task.run();
             } catch (IOException | RuntimeException e) {
-                // An uncaught exception would silently cancel the periodic task, although the next run may succeed.
+                // Only log the failure, because the next run may succeed. An uncaught exception would silently cancel
+                // all later runs.
                 LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e);
             }
         };
@@ -210,7 +211,8 @@ public final class BrokerMaintenance {
     void expireProducers() {
         Instant idleSince = clock.instant().minus(schedule.producerExpiration);
         if (clockJumps.isWithin(schedule.producerExpiration)) {
-            // After a clock jump, active producers may look idle. Expiring one could let its retries be stored twice.
+            // After a clock jump, active producers may look idle. Expiring such a producer would discard its sequence
+            // numbers, so a retried batch could be stored twice.
             return;
         }
         shards.all().stream()

@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
 final class ClockJumpDetector {
 
     /**
-     * A larger gain between two checks counts as a jump. Normal clock correction gains less than this, even in a day.
+     * The wall clock has jumped if it gains more than this on the monotonic clock between two checks. Normal clock
+     * correction gains less, even in a day.
      */
     private static final Duration CORRECTION_MAX = Duration.ofMinutes(1);
 

@@ -31,8 +31,8 @@ final class RetentionEnforcer {
     private static final Logger LOG = System.getLogger(RetentionEnforcer.class.getName());
 
     /**
-     * The retention time of the side log that holds message copies for queue groups. Older copies that are still needed
-     * are copied again, so that their segments can be deleted.
+     * The retention time of the side log that holds message copies for queue groups. If a group still needs a copy
+     * after this time, the copy is appended to the side log again, so that its old segment can be deleted.
      */
     private static final Duration KEPT_COPIES = Duration.ofDays(1);
 
@@ -82,8 +82,9 @@ final class RetentionEnforcer {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
-        // Advance to newStart only after the messages that queues still need have been copied. Queues drop their ready
-        // messages below the requested start, even if the log cannot advance that far.
+        // Advancing the log start makes queue groups drop their ready messages below the requested offset, even if the
+        // log cannot advance that far. So stop at the first message that a group still needs, and advance to newStart
+        // only after the needed messages have been copied to the side log.
         long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
         if (free > log.start()) {
             advance(shard, id, free);
@@ -110,8 +111,8 @@ final class RetentionEnforcer {
     }
 
     /**
-     * Returns the lowest offset that any queue group has not settled. Returns 0, which retains everything, if no queue
-     * group reads the topic, or if one of the groups has no offset in this partition yet.
+     * Returns the lowest offset that is still unsettled in at least one queue group. Returns 0 if no queue group reads
+     * the topic, or if one of the groups has no offset in this partition yet. A result of 0 retains all messages.
      */
     private long firstUnsettled(Topic topic, PartitionId id) {
         StateView state = shards.state();

@@ -15,7 +15,7 @@ public final class CorruptionReports {
     /** The maximum number of reports kept. Further reports would not help the operator. */
     private static final int REPORTS_MAX = 100;
 
-    /** Guarded by itself. */
+    /** Guarded by the set's own lock. */
     private final Set<String> reports = new LinkedHashSet<>();
 
     public void found(IOException damage) {

@@ -79,8 +79,8 @@ public final class Appender {
     }
 
     /**
-     * Submits a validated batch to the journal. The future completes when the batch is durable and, unless it is
-     * scheduled for later, visible to readers.
+     * Submits a validated batch to the journal. The future completes when the batch is durable and visible to readers.
+     * For a scheduled batch, it completes as soon as the batch is durable.
      */
     CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
         long startNanos = nanoClock.getAsLong();

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts a new epoch for an idempotent producer. The catalog assigns the epoch and the topic's other shards adopt it,
- * which fences earlier epochs in all of them.
+ * Starts a new epoch for an idempotent producer. The catalog shard assigns the epoch, and the topic's other shards
+ * adopt it. All these shards then reject the producer's earlier epochs.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -106,8 +106,9 @@ final class ProducerOpener {
     }
 
     /**
-     * Retries an open that a shard rejected because it has a later epoch. This happens if the catalog has expired a
-     * producer that stayed active in that shard. A request that names its previous epoch is not retried.
+     * Retries opening a producer after a shard has rejected the new epoch because the shard knows a later one. This
+     * happens if the catalog has expired the producer and forgotten its epoch, while the producer stayed active in that
+     * shard. A request that names its previous epoch is not retried.
      */
     private CompletableFuture<Opened> reopen(Attempt attempt, Throwable failure, int left) {
         if (left == 1
@@ -119,8 +120,8 @@ final class ProducerOpener {
         int later = Integer.parseInt(fenced.metadata().get("epoch"));
         return shards.catalog().barriers().pass().thenCompose(done -> {
             if (epochInCatalog(attempt.producerId) >= later) {
-                // A concurrent request has started a later epoch. A retry would fence that epoch, although this request
-                // may have been abandoned.
+                // A concurrent request has started a later epoch, so do not retry. The client may have abandoned this
+                // request, and a retry would fence the epoch that the client now uses.
                 return CompletableFuture.failedFuture(failure);
             }
             return shards.catalog()

@@ -54,8 +54,8 @@ public final class Barriers {
     }
 
     /**
-     * Submits a barrier command. Must be called without holding this object's lock: completion callbacks may take other
-     * locks whose holders request a barrier, which would deadlock.
+     * Submits a barrier command. Must be called without holding this object's lock. Otherwise a deadlock is possible: a
+     * completion callback may wait for another lock, while that lock's holder is requesting a barrier.
      */
     private void begin(CompletableFuture<Void> passed) {
         var unused = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {

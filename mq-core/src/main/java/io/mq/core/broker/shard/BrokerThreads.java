@@ -38,7 +38,10 @@ public record BrokerThreads(
      */
     private static final int MAINTENANCE_THREADS = 3;
 
-    /** Limits the CPU cores used by searches over small batches, regardless of the number of concurrent searches. */
+    /**
+     * The number of threads that all searches share. It limits the CPU cores that searches use, however many run at
+     * once. Reads of large batches get extra threads.
+     */
     private static final int SEARCH_THREADS = 2;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -86,8 +89,8 @@ public record BrokerThreads(
     }
 
     /**
-     * Shuts down an executor and waits for it, even if the caller is interrupted. The running tasks use files that the
-     * caller is about to close.
+     * Shuts down an executor and waits for it, even if the caller is interrupted. The wait is necessary because the
+     * running tasks use files that the caller is about to close.
      */
     private static void stop(ExecutorService executor) {
         executor.shutdown();

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A journal wrapper that enforces the node-wide memory budget. It charges each command until the command completes, and
- * also charges the metadata that the command adds.
+ * A journal wrapper that enforces the node-wide memory budget. Each command's size counts against the budget until the
+ * command completes. Any metadata that the command adds counts too.
  */
 public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
         implements Journal {
@@ -22,8 +22,8 @@ public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount m
     private static final int OVERHEAD_BYTES = 400;
 
     /**
-     * Commands above this size may use only 15/16 of the journal's memory share. The rest lets offset commits and
-     * settlements proceed during a flood of publishes.
+     * Commands above this size may use only 15/16 of the journal's memory share. The last sixteenth is kept for small
+     * commands, which lets offset commits and settlements proceed during a flood of publishes.
      */
     private static final int SMALL_BYTES = 16 << 10;
 

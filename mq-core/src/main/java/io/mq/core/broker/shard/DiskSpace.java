@@ -26,7 +26,7 @@ public final class DiskSpace {
     private final DataDirectory directory;
     private final long freeBytesMin;
 
-    /** Returns true if applied messages are already waiting in memory because the disk is full. */
+    /** Returns true if a full disk is already keeping journaled messages from being written to their segments. */
     private final BooleanSupplier isStorageStalled;
 
     /** A message is written at most twice: to the journal and to its segment. */
@@ -36,8 +36,8 @@ public final class DiskSpace {
     private final AtomicLong taken = new AtomicLong();
 
     /**
-     * The number of bytes accepted between the last two refreshes. They still count against the free space, because
-     * some may not have been written when the last refresh measured it.
+     * The number of bytes accepted between the last two measurements of the free space. These bytes still count as
+     * used, because the last measurement may have run before they were written.
      */
     private volatile long takenBefore;
 
@@ -73,8 +73,8 @@ public final class DiskSpace {
     }
 
     /**
-     * Estimates whether recent writes have pushed the free space below the minimum. A fast producer can fill a small
-     * disk between two refreshes.
+     * Estimates whether recent writes have pushed the free space below the minimum. An estimate is needed because a
+     * fast producer can fill a small disk between two measurements.
      */
     private boolean isRunningLow() {
         return freeBytesMin > 0 && usableBytes - COPIES * (taken.get() + takenBefore) < freeBytesMin;
@@ -98,8 +98,8 @@ public final class DiskSpace {
     }
 
     /**
-     * Checks for space for a write that lets retention free more space. Such a write may go below the configured
-     * minimum of free space.
+     * Checks that the disk has space for a write that retention needs before it can delete old files. Such a write may
+     * take the free space below the configured minimum.
      *
      * @throws BrokerException {@link Reason#DISK_FULL} if the write would leave too little space for the checkpoint
      *     that deletes the old files

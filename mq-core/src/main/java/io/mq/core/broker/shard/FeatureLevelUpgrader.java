@@ -12,8 +12,9 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the feature level of the shards that this node leads, once all nodes have supported the newest level for the
- * upgrade delay. Until then, all data stays readable by the previous version, so any node can be rolled back.
+ * Raises the feature level of the shards that this node leads. The level rises after all nodes support the newest level
+ * and the upgrade delay has then passed. Until that time, all data stays readable by the previous version, so any node
+ * can be rolled back.
  */
 public final class FeatureLevelUpgrader {
 
@@ -42,7 +43,10 @@ public final class FeatureLevelUpgrader {
         this.nanoClock = nanoClock;
     }
 
-    /** Raises the level of each shard that is due. Must be called periodically, by one thread at a time. */
+    /**
+     * Raises the feature level of each shard that is ready for the upgrade. Must be called periodically, by one thread
+     * at a time.
+     */
     public void step() {
         for (Shard shard : shards.all()) {
             boolean isDue = shard.state().level().level() < FeatureLevels.NEWEST
@@ -68,8 +72,8 @@ public final class FeatureLevelUpgrader {
     }
 
     /**
-     * Raises the level immediately if the cluster has no data yet. Otherwise a new cluster that gets its first topic
-     * before the first {@link #step} would wait for the full upgrade delay. The future never fails.
+     * Raises the feature level immediately if the cluster has no data yet. Otherwise a new cluster that gets its first
+     * topic before the first {@link #step} would wait for the full upgrade delay. The future never fails.
      */
     public CompletableFuture<Void> raiseIfNew() {
         Shard catalog = shards.catalog();
@@ -84,7 +88,7 @@ public final class FeatureLevelUpgrader {
                 .exceptionally(failure -> null);
     }
 
-    /** Raises the level immediately. Only for a node that is not in a cluster. */
+    /** Raises the feature level immediately. Only for a node that is not in a cluster. */
     public CompletableFuture<Integer> raise() {
         return raise(shards.catalog());
     }

@@ -52,8 +52,8 @@ public record FileJournalSource(
                 platform.threads(),
                 platform.housekeeping(),
                 platform.random(),
-                // Reuse old journal files only without a master key, because they may contain plaintext from before
-                // encryption was enabled.
+                // Reuse old journal files only if no master key is configured. A reused file may still contain
+                // plaintext from before encryption was enabled.
                 platform.keyring().masterKeyId().isEmpty());
     }
 }

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Keeps topics, groups, offsets, producers and access entries within the memory share for metadata. The limits on their
  * counts are not sufficient, because the counts multiply: for example, each group can have an offset in each partition.
  *
- * <p>Commands are checked only before they are journaled, so a node can always load its stored state, even if that
- * exceeds the share. Sizes are estimates from heap measurements. Thread-safe.
+ * <p>The limit is checked only before a command is journaled. A node can therefore always load its stored metadata,
+ * even if the metadata exceeds the share. Sizes are estimates from heap measurements. Thread-safe.
  */
 public final class MetadataMemory {
 
@@ -42,16 +42,16 @@ public final class MetadataMemory {
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
     /**
-     * A command that adds more than this triggers a new measurement first, because the last measurement may predate
-     * this node's leadership.
+     * If a command adds more bytes than this, the stored metadata is measured again first. The last measurement may be
+     * stale, because it may date from before this node became the leader.
      */
     private static final int UNMEASURED_BYTES_MAX = 16 << 10;
 
     private final MemoryAccount account;
 
     /**
-     * The bytes charged for stored metadata. The rest of the account is reserved by commands in flight, so that
-     * concurrent commands cannot exceed the limit together.
+     * The part of the memory account that stored metadata uses. Commands in flight also reserve bytes in the account,
+     * so that concurrent commands cannot exceed the limit together.
      */
     private final AtomicLong storedBytes = new AtomicLong();
 
@@ -103,12 +103,13 @@ public final class MetadataMemory {
     long admit(ShardState shard, Command<?> command) {
         long producerBytes = producerGrowth(shard, command);
         if (producerBytes > 0) {
-            // An operator cannot delete producers to free memory, so they must not fill the whole share.
+            // Producers must not fill the whole metadata share, because an operator cannot delete them to free memory.
             return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
         }
         if (command instanceof PutAccessEntryCommand put) {
             long bytes = put.heapGrowth(shard.access().policy());
-            // Any user can create tokens, so tokens must leave memory for an administrator's rules.
+            // Any user can create tokens. Tokens must not fill the whole metadata share, or an administrator could no
+            // longer add access rules.
             long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
             return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
         }

@@ -9,7 +9,7 @@ import java.io.IOException;
  * The journal source for a cluster node that may previously have run as a single node. The single-node journal is
  * replayed first, and the Raft log continues after its last command.
  *
- * @param single the journal from the time as a single node
+ * @param single the journal that the node wrote while it ran as a single node
  * @param hasShared whether the Raft log exists; it is created only after a checkpoint covers the whole single-node
  *     journal
  */

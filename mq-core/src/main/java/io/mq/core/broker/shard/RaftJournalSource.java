@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * The journal source for a cluster node. Only the Raft group can determine which commands after the checkpoint are
- * committed, so they are applied after the journal opens and not during the replay.
+ * committed. The replay therefore applies nothing, and those commands are applied after the journal opens.
  *
  * @param logBehind returns the opener for a Raft log that continues after the given checkpoint
  * @param threads creates the journal's thread

@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Aborts startup with a clear error if the queue state does not fit into the heap, before an {@link OutOfMemoryError}
- * terminates the JVM. Such a state can come from version 0.3.0 or from a run with a larger heap.
+ * terminates the JVM. Such a large state may have been written by version 0.3.0, or by a node with a larger heap.
  *
  * <p>Used by the single thread that recovers the shards in sequence. Each state machine returned by {@link #guard} is
  * used by its shard's journal thread.
@@ -33,8 +33,8 @@ public final class RecoveryMemory {
     private static final long MIB = 1 << 20;
 
     /**
-     * Extra heap included in the recommended {@code -Xmx}, so that the node can also serve the workers that drain its
-     * queues.
+     * Extra heap included in the recommended {@code -Xmx}, so that the node can also serve the workers that consume the
+     * queued messages.
      */
     private static final long WORKING_BYTES = 64 * MIB;
 
@@ -48,8 +48,8 @@ public final class RecoveryMemory {
 
     public RecoveryMemory(long heapBytes) {
         this.heapBytes = heapBytes;
-        // Always allow a quarter of the heap, so that a small state is accepted even if the heap is smaller than the
-        // reserve.
+        // Always allow the queue state a quarter of the heap, so that a small state is accepted even if the heap is
+        // smaller than RESERVED_BYTES.
         this.allowedBytes = Math.max(heapBytes - RESERVED_BYTES, heapBytes / 4);
     }
 
@@ -58,7 +58,8 @@ public final class RecoveryMemory {
     }
 
     /**
-     * Checks that a checkpoint's queue state fits into the heap, by scanning it page by page without loading it.
+     * Checks that a checkpoint's queue state fits into the heap. Scans the checkpoint page by page, so the check itself
+     * never holds the whole state.
      *
      * @throws StartupException {@link StartupFailure#HEAP_TOO_SMALL}
      */
@@ -82,9 +83,9 @@ public final class RecoveryMemory {
     }
 
     /**
-     * Wraps a state machine with a heap check, for a Raft log. Raft entries are applied after startup and may come from
-     * a leader with a larger heap. Before the heap runs out, the shard's journal fails and logs
-     * {@link StartupFailure#HEAP_TOO_SMALL}.
+     * Wraps a cluster node's state machine, so that the heap is also checked while Raft entries are applied. These
+     * entries are applied after startup, and may come from a leader with a larger heap. Before the heap runs out, the
+     * shard's journal fails and logs {@link StartupFailure#HEAP_TOO_SMALL}.
      */
     StateMachine guard(ShardState state) {
         guarded.add(state);
@@ -185,7 +186,8 @@ public final class RecoveryMemory {
                     .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
                     .sum();
             if (bytes > allowedBytes) {
-                // The size of the remaining log is unknown, so base the recommended heap on twice the current state.
+                // The number of Raft entries still to apply is unknown, so recommend a heap for twice the current
+                // state's size.
                 throw tooSmall(2 * bytes);
             }
             headroomBytes = Math.max((allowedBytes - bytes) / guarded.size(), allowedBytes / 64);

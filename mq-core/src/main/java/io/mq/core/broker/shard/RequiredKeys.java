@@ -8,7 +8,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TopicKeys;
 
-/** Checks that the node has the master keys for all its stored data, before recovery modifies any of it. */
+/** Checks that the node has the master keys for all its stored data, before recovery modifies any file. */
 record RequiredKeys(Keyring keyring) {
 
     /** @throws StartupException if the checkpoint needs a master key that this node lacks */

@@ -54,8 +54,8 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
                         applied,
                         seen.andThen(command -> reached.incrementAndGet()));
             } catch (CorruptFileException e) {
-                // If the checkpoint is outdated, report that as the cause. The journal files that followed it may have
-                // been deleted normally.
+                // If the checkpoint is outdated, report that instead of the journal error. A newer checkpoint may have
+                // legitimately deleted the journal files that the outdated one needs.
                 if (!isCheckpointCurrent) {
                     throw oldCheckpoint(checkpoint, saved, e);
                 }
@@ -98,9 +98,9 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
     }
 
     /**
-     * Checks that the recovered state knows every log on disk. Must be called after the replay. A log is created only
-     * after its command is durable, so a crash cannot leave an unknown log. The check is skipped for a Raft log, whose
-     * commands are applied later.
+     * Checks that the recovered state includes every partition log and side log on disk. Must be called after the
+     * replay. A log is created only after its command is durable, so a crash cannot leave an unknown log. The check is
+     * skipped for a shard that uses Raft, because its commands are applied only after startup.
      *
      * @throws StartupException if there are unknown segments, which a later topic or side log would overwrite
      */

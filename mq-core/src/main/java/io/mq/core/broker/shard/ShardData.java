@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
  * The persistent part of a shard: its state, journal and checkpoints.
  *
  * <p>Opening a shard recovers it: it loads the last checkpoint, replays the journal, truncates the logs to match, and
- * takes a new checkpoint. That checkpoint ensures that no later acknowledgement depends on files that the previous
- * process did not fsync.
+ * takes a new checkpoint. The previous process may have left files that it did not fsync. The new checkpoint makes the
+ * recovered data durable before any new write is acknowledged.
  */
 public final class ShardData implements Closeable {
 
@@ -184,9 +184,9 @@ public final class ShardData implements Closeable {
     }
 
     /**
-     * Returns whether the Raft log may store payloads in separate, recycled files. This is not allowed while a rollback
-     * to a version that cannot read those files is possible. It is also not allowed while encryption is pending,
-     * because plaintext would remain in the files. Thread-safe.
+     * Returns whether the Raft log may store payloads in separate, recycled files. Returns false while the node can
+     * still be rolled back to a version that cannot read those files. Also returns false while encryption is configured
+     * but not active yet, because plaintext would remain in the recycled files. Thread-safe.
      */
     public boolean mayKeepPayloadsApart() {
         boolean isEncryptionAhead =

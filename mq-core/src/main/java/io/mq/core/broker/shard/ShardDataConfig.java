@@ -10,7 +10,8 @@ import io.mq.core.memory.Share;
 public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
 
     /**
-     * The maximum size of a group commit. Larger groups do not increase throughput, and add latency for the next group.
+     * The maximum size of a group commit. A larger group commit would not increase throughput, and would delay the next
+     * one.
      */
     private static final int GROUP_COMMIT_BYTES_MAX = 4 << 20;
 

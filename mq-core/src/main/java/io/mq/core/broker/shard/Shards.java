@@ -22,7 +22,8 @@ public final class Shards {
     private final boolean hasOthers;
 
     /**
-     * Stays true once set, because a shard's feature level is temporarily reset while the shard installs a snapshot.
+     * Whether all shard leaders act as group coordinators, which depends on the feature level. Stays true once set,
+     * because a shard's feature level is temporarily reset while the shard installs a snapshot.
      */
     private volatile boolean spreadsReaders;
 
@@ -57,8 +58,8 @@ public final class Shards {
     }
 
     /**
-     * Returns the shard whose leader is the coordinator for a group name, or for a topic name if the consumer has no
-     * group. Clients compute the same mapping, as specified in proto/mq_admin.proto.
+     * Returns the shard whose leader coordinates the named group. For a consumer without a group, pass the topic name.
+     * Clients compute the same mapping, as specified in proto/mq_admin.proto.
      */
     public Shard coordinatorShard(String name) {
         return spreadsReaders() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
@@ -103,7 +104,8 @@ public final class Shards {
 
     /**
      * Returns a future that completes when every command that this node has submitted so far is applied. Unlike
-     * {@link #caughtUp()}, it also waits on a single node. The future fails if a shard cannot commit.
+     * {@link #caughtUp()}, this method waits even if the node is not in a cluster. The future fails if a shard cannot
+     * commit.
      */
     public CompletableFuture<Void> passBarriers() {
         return passBarriers(all);
@@ -115,15 +117,16 @@ public final class Shards {
     }
 
     /**
-     * Runs an action on a topic. With several shards, catches up first if the topic is unknown, because it may just
-     * have been created through another node.
+     * Runs an action on a topic. An unknown topic may just have been created through another node. If there are several
+     * shards, this node therefore catches up before it reports the topic as missing.
      */
     public <T> CompletableFuture<T> withTopic(String name, Function<Topic, CompletableFuture<T>> action) {
         return withPartition(name, 0, action);
     }
 
     /**
-     * Like {@link #withTopic}, but also catches up if the partition is unknown, because it may just have been added.
+     * Like {@link #withTopic}, but also catches up if the partition is unknown, because the partition may just have
+     * been added.
      */
     public <T> CompletableFuture<T> withPartition(
             String name, int partition, Function<Topic, CompletableFuture<T>> action) {

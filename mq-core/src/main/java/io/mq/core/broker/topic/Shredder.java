@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes a topic and makes its copies unreadable (crypto-shredding). Logs, checkpoints and backups still contain the
- * topic key, wrapped by the master key. The cluster therefore switches to a spare master key after the deletion, and
- * the operator destroys the older master keys.
+ * topic key, wrapped by the master key. After the deletion, the cluster therefore switches to a spare master key. Once
+ * the operator destroys the older master keys, nobody can unwrap the topic key.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -23,8 +23,8 @@ public final class Shredder {
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /**
-     * The maximum number of polls for the end of the key rotation. They take ten seconds, which is enough to rewrap a
-     * thousand topic keys and shorter than client timeouts.
+     * The maximum number of polls for the end of the key rotation. All polls together take ten seconds. That is long
+     * enough to rewrap a thousand topic keys, and shorter than client timeouts.
      */
     private static final int LOOKS_MAX = 100;
 
@@ -81,8 +81,8 @@ public final class Shredder {
     }
 
     /**
-     * Switches to the next spare master key. The key is chosen only after the topic's deletion, because a concurrent
-     * shred may have wrapped this topic's key with the previous spare.
+     * Switches to the next spare master key. The spare is chosen only after the topic is deleted. Until then, a
+     * concurrent shred of another topic could start using the same spare, and wrap this topic's key with it.
      */
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()
@@ -98,8 +98,8 @@ public final class Shredder {
     }
 
     /**
-     * Polls until the key rotation is complete, and yields false if the polls run out. The shard leaders continue the
-     * rotation in either case.
+     * Polls until the key rotation is complete. The result is false if the rotation is still incomplete after the last
+     * poll. The shard leaders continue the rotation in either case.
      */
     private CompletableFuture<Boolean> settled(int looks) {
         boolean isSettled = encryption.isSettled();

@@ -102,8 +102,9 @@ public final class Topics {
     }
 
     /**
-     * Returns a topic's dead-letter topic, created or extended to have one partition per partition of the origin. The
-     * limits on topics and partitions do not apply, because dead letters must always have a destination.
+     * Returns the dead-letter topic of {@code origin}. Creates the dead-letter topic or adds partitions to it, so that
+     * each partition of {@code origin} has a counterpart. The limits on topics and partitions do not apply, because
+     * dead letters must always have a destination.
      */
     public CompletableFuture<Topic> mirror(Topic origin) {
         if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
@@ -151,7 +152,8 @@ public final class Topics {
                 .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
-                // Ignore failures here. The catalog has the deletion, and shards that miss it are repaired later.
+                // Ignore failures here. The catalog has recorded the deletion, and each shard's leader later applies
+                // any deletion that its shard missed.
                 .thenCompose(deleted -> propagator.delete(deleted).handle((reported, failure) -> deleted));
     }
 

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a node that has just become the catalog's leader, and is a follower in the shard of the topic's other
- * partition.
+ * Tests a topic whose two partitions are in different shards. The node has just become the leader of the catalog shard,
+ * and is a follower in the other shard.
  */
 class GroupStarterTest {
 
@@ -66,7 +66,7 @@ class GroupStarterTest {
                     new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),
             new GroupSequencer());
 
-    /** The partitions of each notification that offsets were stored. */
+    /** One element for each time that the starter reported stored offsets, with the partitions that it reported. */
     private final Queue<Collection<Integer>> stored = new ConcurrentLinkedQueue<>();
 
     @BeforeEach

@@ -125,7 +125,10 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(10);
     }
 
-    /** On a lagging node, a newer epoch looks like one that the catalog has expired. */
+    /**
+     * This node's catalog replica lags, and lacks the producer's newest epoch. The node must not conclude that the
+     * catalog has expired the producer, and fence that epoch.
+     */
     @Test
     void epochThatThisNodeHasYetToHearOfIsNotEnded() {
         other.data().journal().submit(epochCommand(9)).join();
@@ -139,7 +142,9 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(9);
     }
 
-    /** This happens when a client abandons a stream and its next stream opens faster. */
+    /**
+     * A client abandons a stream that is slow to open, and opens another. The slow stream must not fence the new one.
+     */
     @Test
     void epochThatBeginsSlowlyDoesNotEndTheNextOne() {
         way.hold();
@@ -153,7 +158,10 @@ class ProducerOpenerTest {
         assertThat(epochIn(other)).isEqualTo(2);
     }
 
-    /** This happens when an open request that the client has abandoned arrives late through another node. */
+    /**
+     * An open request that the client has abandoned can arrive late through another node. It names an outdated previous
+     * epoch, and must be rejected.
+     */
     @Test
     void epochThatIsToFollowAnEarlierOneDoesNotBegin() {
         assertThat(opener.open(TOPIC, after(0)).join().epoch()).isEqualTo(1);

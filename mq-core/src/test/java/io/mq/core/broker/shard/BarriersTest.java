@@ -27,7 +27,7 @@ class BarriersTest {
     private final class PendingJournal implements Journal {
 
         @Override
-        @SuppressWarnings("unchecked") // It only receives barriers.
+        @SuppressWarnings("unchecked") // Only barrier commands are submitted.
         public <R> CompletableFuture<R> submit(Command<R> command) {
             assertThat(command).isInstanceOf(BarrierCommand.class);
             CompletableFuture<Boolean> future = new CompletableFuture<>();
@@ -79,7 +79,10 @@ class BarriersTest {
         assertThat(submitted).hasSize(1);
     }
 
-    /** The first barrier may not cover commands that were committed while it was in flight. */
+    /**
+     * A later caller cannot share the barrier in flight, because that barrier may miss commands committed after it
+     * started.
+     */
     @Test
     void whoeverComesLaterWaitsForTheNextOneAndSharesIt() {
         CompletableFuture<Void> first = barriers.pass();
@@ -99,7 +102,7 @@ class BarriersTest {
         assertThat(fourth).isCompleted();
     }
 
-    /** A barrier fails in this way when the leader changes. */
+    /** A barrier fails with an unknown outcome when the leader changes. */
     @Test
     void oneThatCameToNothingIsTriedAgain() {
         CompletableFuture<Void> passed = barriers.pass();

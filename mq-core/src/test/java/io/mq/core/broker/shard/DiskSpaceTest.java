@@ -155,7 +155,10 @@ class DiskSpaceTest {
         assertThat(fixture.broker().status().usableDiskBytes()).isEqualTo(1_048_575);
     }
 
-    /** The disk keeps reporting the same free space as at the last check. */
+    /**
+     * The reported free space never changes here, so the broker must count the accepted bytes to notice that the disk
+     * is filling up.
+     */
     @Test
     void producerThatIsFasterThanTheLooksAtTheDiskIsStopped() {
         disk.usableBytes = 2 << 20;
@@ -168,7 +171,8 @@ class DiskSpaceTest {
             }
         });
         assertThat(refusal.reason()).isEqualTo(Reason.DISK_FULL);
-        // After two more checks, the broker assumes that the reported free space reflects the accepted messages.
+        // Publishing resumes after two more disk space checks. The broker then assumes that the accepted messages have
+        // been written, and trusts the reported free space again.
         Awaitility.await()
                 .ignoreExceptions()
                 .until(() -> fixture.publish("t", "again").offset() > 0);

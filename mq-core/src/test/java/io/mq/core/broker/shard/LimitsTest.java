@@ -305,7 +305,7 @@ class LimitsTest {
         Map<Boolean, List<CompletableFuture<Published>>> byRefusal =
                 futures.stream().collect(Collectors.partitioningBy(CompletableFuture::isCompletedExceptionally));
         List<CompletableFuture<Published>> refused = byRefusal.get(true);
-        // A sixteenth of the share stays free for small commands.
+        // A sixteenth of the journal's memory share stays free for small commands.
         assertThat(refused).hasSize(11);
         CompletableFuture<?> commit = fixture.broker().groups().commit("g", "t", 0, 0, "");
         assertThat(commit).isNotDone();

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests metadata that stays within every count limit, but exceeds the memory share because the counts multiply. */
+/**
+ * Tests metadata that exceeds its memory share, although the numbers of topics, groups and so on are each within their
+ * limits. The numbers multiply: each group can have an offset in each partition.
+ */
 class MetadataMemoryTest {
 
     private static final int PARTITIONS = 8;
@@ -63,8 +66,8 @@ class MetadataMemoryTest {
     }
 
     /**
-     * Triggers a new measurement by provoking a rejection. A periodic measurement that runs during a command counts
-     * that command twice until the next measurement.
+     * Makes the broker measure its metadata again, by provoking a rejected request. The last periodic measurement may
+     * be too high, because it counts a concurrent command twice.
      */
     private void measureMetadata() {
         MemoryAccount account = broker.memory().account(Share.METADATA);

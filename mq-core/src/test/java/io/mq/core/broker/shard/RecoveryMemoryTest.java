@@ -44,7 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Uses commands as version 0.3.0 journaled them. That version kept every failure reason that fit its partition's limit.
+ * Tests recovery of a queue state that is too large for the heap. The commands are those that version 0.3.0 journaled.
+ * That version limited the stored failure reasons of messages only per partition.
  */
 class RecoveryMemoryTest {
     private static final int GROUPS = 10;

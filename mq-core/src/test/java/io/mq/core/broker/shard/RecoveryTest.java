@@ -20,7 +20,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Recovery rejects a data directory whose parts do not belong together. Recovery of an intact one can be repeated. */
+/**
+ * Recovery rejects a data directory whose checkpoint, journal and segments do not belong together. An intact directory
+ * can be recovered repeatedly.
+ */
 class RecoveryTest {
 
     private static final int MESSAGES = 200;

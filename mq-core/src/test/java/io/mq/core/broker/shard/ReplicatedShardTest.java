@@ -187,7 +187,7 @@ class ReplicatedShardTest {
         });
     }
 
-    /** Otherwise a failing seed could not be reproduced. */
+    /** A run must be deterministic, or a failure could not be reproduced from its seed. */
     @Test
     void aSeedDoesTheSameEachTime() {
         Seeds.forEach(5, random -> {

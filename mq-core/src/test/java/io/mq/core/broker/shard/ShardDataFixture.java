@@ -45,8 +45,8 @@ public final class ShardDataFixture implements AutoCloseable {
     private static final AtomicLong PROCESSES = new AtomicLong();
 
     /**
-     * A fifth of the appends of a {@link Workload} are large enough, alone or together, to be written directly to their
-     * segments.
+     * With this threshold, a fifth of a {@link Workload}'s appends are written directly to their segments. They reach
+     * the threshold alone or together with others in their group commit.
      */
     private static final int PLACED_BYTES_MIN = 300;
 

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 
 /**
  * A seeded random mix of all shard operations, with a model of the expected state. The shard must contain all
- * acknowledged commands, possibly a prefix of the in-flight commands, and nothing else.
+ * acknowledged commands. It may also contain the first few in-flight commands, but nothing else.
  */
 final class Workload {
 
@@ -56,7 +56,10 @@ final class Workload {
     /** The maximum number of commands that are submitted together and can share a group commit. */
     private static final int BURST_MAX = 8;
 
-    /** The expected state after each command that may have taken effect, oldest first. The first is acknowledged. */
+    /**
+     * The states that the shard may be in, oldest first: the state after the last acknowledged command, and then the
+     * state after each in-flight command.
+     */
     private final Deque<Model> expected = new ConcurrentLinkedDeque<>(List.of(new Model()));
 
     /** The commands that will be submitted together. */
@@ -75,7 +78,7 @@ final class Workload {
         random = new Random(seed);
     }
 
-    /** The expected state. Immutable once published. */
+    /** The expected state. An instance does not change once other threads can see it. */
     private static final class Model {
         private final Map<String, Topic> topics = new TreeMap<>();
         private final Map<PartitionId, List<String>> payloads = new HashMap<>();
@@ -363,7 +366,7 @@ final class Workload {
     }
 
     /**
-     * Retries the unacknowledged batch, and sends it once more after the response.
+     * Retries the unacknowledged batch. After the response, sends the batch once more as a duplicate.
      *
      * @return whether the original attempt had stored the batch
      */
@@ -382,8 +385,8 @@ final class Workload {
     }
 
     /**
-     * Pauses the journal while submitting, so that the seed and not thread timing decides which commands share a group
-     * commit.
+     * Pauses the journal while submitting the commands. Which commands share a group commit then depends only on the
+     * seed, and not on thread timing.
      */
     private void submitBurst(ShardDataFixture fixture) {
         Journal journal = fixture.data().journal();

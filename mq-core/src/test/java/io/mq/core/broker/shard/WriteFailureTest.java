@@ -63,7 +63,10 @@ class WriteFailureTest {
             }
         }
 
-        /** A failure in a spare file matters only once the file is needed, and directory operations can be retried. */
+        /**
+         * Returns whether the injected failure must stop the shard. A directory failure need not, because it can be
+         * retried. A failure in a spare journal file matters only once that file is needed.
+         */
         boolean mattersForEver() {
             return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare");
         }
@@ -133,7 +136,8 @@ class WriteFailureTest {
         try {
             workload.run(fixture, RECORDS);
         } catch (ExecutionException | IOException e) {
-            // If a command of the same burst failed first, the checkpoint only sees that the journal has failed.
+            // If the I/O error hit a command submitted just before a checkpoint, the checkpoint reports only that the
+            // journal has failed.
             assertThat(e)
                     .as(hook.toString())
                     .satisfiesAnyOf(
