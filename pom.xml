@@ -37,9 +37,9 @@
   </modules>
 
   <properties>
-    <!-- The tests' processes end before the optimizing compiler has paid off, and share few processors. -->
+    <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms256m</argLine>
-    <!-- -DskipTests skips all tests, -DskipUnitTests all but the system tests. -->
+    <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <maven.compiler.release>17</maven.compiler.release>
@@ -51,26 +51,26 @@
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <buf.version>1.61.0</buf.version>
-    <!-- Newer ones need a newer Java than 17. -->
+    <!-- Later versions do not run on Java 17. -->
     <derby.version>10.16.1.1</derby.version>
     <ratis.version>3.2.2</ratis.version>
     <slf4j.version>2.0.17</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- Of the broker and of the client that mq is measured beside. -->
+    <!-- The version of the Kafka broker and client that the benchmarks compare mq with. -->
     <kafka.version>4.3.1</kafka.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.13.4</junit.version>
-    <!-- The one that grpc-netty brings. -->
+    <!-- The Netty version that grpc-netty depends on. -->
     <netty.version>4.2.17.Final</netty.version>
-    <!-- The newest that Maven Central has. -->
+    <!-- The newest version on Maven Central. -->
     <payara.version>6.2025.10</payara.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- The newest whose executable for Linux is on Maven Central. -->
+    <!-- The newest version that has a Linux executable on Maven Central. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
   </properties>
 
@@ -123,7 +123,7 @@
         <artifactId>payara-micro</artifactId>
         <version>${payara.version}</version>
       </dependency>
-      <!-- The version of payara-micro, which has it. -->
+      <!-- The version that Payara Micro bundles. -->
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
@@ -149,7 +149,7 @@
         <artifactId>httpcore5</artifactId>
         <version>5.3.6</version>
       </dependency>
-      <!-- Ratis 3.2.2 names 1.0.11, which shades a Netty with CVE-2026-33871. -->
+      <!-- Ratis 3.2.2 depends on version 1.0.11, which bundles a Netty that is affected by CVE-2026-33871. -->
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-thirdparty-misc</artifactId>
@@ -160,7 +160,7 @@
         <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
         <exclusions>
-          <!-- Jakarta EE has a later one. -->
+          <!-- Jakarta EE provides a later version of this API. -->
           <exclusion>
             <groupId>jakarta.annotation</groupId>
             <artifactId>jakarta.annotation-api</artifactId>
@@ -245,7 +245,7 @@
         <artifactId>jakarta.jakartaee-api</artifactId>
         <version>10.0.0</version>
       </dependency>
-      <!-- gRPC's own parts ask for different ones; the newest serves all. -->
+      <!-- gRPC's modules depend on different versions of these libraries. The newest version works for all modules. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -304,7 +304,8 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <!-- Error Prone runs in Maven's JVM, which .mvn/jvm.config opens javac's packages in. Its InvalidBlockTag rejects Javadoc's @hidden. -->
+            <!-- Error Prone runs in Maven's JVM and needs javac's internal packages, which .mvn/jvm.config opens. The
+                 InvalidBlockTag check is off, because it rejects Javadoc's @hidden. -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
@@ -332,7 +333,7 @@
               </configurationParameters>
             </properties>
             <skipTests>${skipUnitTests}</skipTests>
-            <!-- Ends a test that ignores the interrupt of its timeout. -->
+            <!-- Kills the test JVM if a test times out and ignores the resulting interrupt. -->
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
@@ -349,7 +350,7 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <!-- Ends a test that ignores the interrupt of its timeout. -->
+            <!-- Kills the test JVM if a test times out and ignores the resulting interrupt. -->
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
@@ -501,7 +502,8 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- Tests an existing build. Two Maven processes do that at once, so neither may write the classes that the other loads. -->
+    <!-- Tests an existing build without rebuilding it. Two Maven processes run this profile at once, so neither may
+         overwrite classes that the other loads. -->
     <profile>
       <id>slow</id>
       <properties>

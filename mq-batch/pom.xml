@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-batch</artifactId>
   <name>mq-batch</name>
-  <description>The one format of records, shared by server and client. Plain Java.</description>
+  <description>The record batch format that the server and the client share. Plain Java.</description>
 
   <dependencies>
     <dependency>
@@ -39,7 +39,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- Records for the tests of others. -->
+          <!-- The tests of other modules use this module's test records. -->
           <execution>
             <id>test-jar</id>
             <goals>

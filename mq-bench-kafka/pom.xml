@@ -11,7 +11,7 @@
   <artifactId>mq-bench-kafka</artifactId>
   <packaging>pom</packaging>
   <name>mq-bench-kafka</name>
-  <description>The Kafka broker beside which mq is measured: a directory of its jars, which nothing else has on its classpath.</description>
+  <description>Collects the jars of the Kafka broker that mq is compared with. Only the Kafka processes load them.</description>
 
   <dependencies>
     <dependency>
@@ -19,7 +19,7 @@
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
     </dependency>
-    <!-- As in Kafka's own distribution: errors are printed. -->
+    <!-- The logging binding of Kafka's own distribution. It makes the broker print its errors. -->
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-cli</artifactId>
   <name>mq-cli</name>
-  <description>The command line: a client of the public API.</description>
+  <description>The mq command-line tool, a client of the public API.</description>
 
   <dependencies>
     <dependency>
@@ -49,7 +49,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- Help takes its examples from the reference. -->
+        <!-- The help output takes its examples from docs/reference/cli.md. -->
         <directory>../docs/reference</directory>
         <includes>
           <include>cli.md</include>
@@ -76,7 +76,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- The system tests run commands the way this module's tests do. -->
+            <!-- The system tests use this module's test helpers to run commands. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -104,14 +104,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Many of these tests wait for a timeout. -->
+          <!-- Many of these tests mostly wait for timeouts, so two JVMs run them in parallel. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
             <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- A program that was written against the released client compiles and runs with this one. -->
+      <!-- Checks that programs written for the released client still compile and run with this version. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
@@ -153,7 +153,7 @@
               </parameter>
             </configuration>
           </execution>
-          <!-- The types of mq-batch that appear in the client's public API. -->
+          <!-- Also checks the compatibility of the mq-batch types that appear in the client's public API. -->
           <execution>
             <id>released-records</id>
             <phase>verify</phase>

@@ -78,7 +78,8 @@
 
   <build>
     <resources>
-      <!-- The built-in JGroups stacks are the same files that users can copy. -->
+      <!-- Packages the example JGroups configurations, so that the built-in stacks are the files that users can
+           copy. -->
       <resource>
         <directory>${project.basedir}/../server-config/jgroups</directory>
         <targetPath>io/mq/cluster/jgroups</targetPath>
@@ -88,7 +89,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- Clusters wait for elections more than they compute. -->
+      <!-- Cluster tests mostly wait for elections, so they run in parallel. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -59,7 +59,8 @@
       </resource>
     </resources>
     <plugins>
-      <!-- All other modules wait for this one, whose simulations keep one processor busy each. -->
+      <!-- The tests run in parallel, because other modules wait for this one and each simulation uses only one
+           core. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -71,7 +72,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The contract test of CheckpointStore and the fault-injecting disk serve mq-ejb's tests too. -->
+          <!-- The tests of mq-ejb reuse the contract test of CheckpointStore and the fault-injecting disk. -->
           <execution>
             <id>test-jar</id>
             <goals>

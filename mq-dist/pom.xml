@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-dist</artifactId>
   <name>mq-dist</name>
-  <description>The launcher, and the packages: an archive, one for Debian, the Java client's repository.</description>
+  <description>The launcher script and the packages: an archive, a Debian package and the Java client's Maven repository.</description>
 
   <properties>
     <!-- The packages are written to target/dist, and are not installed in a Maven repository. -->
@@ -24,13 +24,13 @@
       <artifactId>mq-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Packaged as mq-chaos.jar. It also ensures that the server is built first. -->
+    <!-- This dependency is packaged as mq-chaos.jar. It also makes Maven build the server first. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-system-tests</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Other brokers' clients and JMH are excluded. -->
+    <!-- The benchmarks are packaged without JMH and without the clients of other brokers. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-bench</artifactId>
@@ -146,7 +146,7 @@
   </build>
 
   <profiles>
-    <!-- The fast tier makes no packages. -->
+    <!-- The fast test tier does not build the packages. -->
     <profile>
       <id>fast</id>
       <properties>

@@ -11,7 +11,7 @@
   <artifactId>mq-ear</artifactId>
   <packaging>ear</packaging>
   <name>mq-ear</name>
-  <description>The application as it is deployed.</description>
+  <description>The enterprise archive (EAR) that the server deploys.</description>
 
   <dependencies>
     <dependency>
@@ -32,7 +32,7 @@
       <version>${project.version}</version>
       <type>war</type>
     </dependency>
-    <!-- The WAR is skinny: its runtime dependencies are in lib/. -->
+    <!-- The WAR does not bundle its runtime dependencies, so they go in the EAR's lib directory. -->
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
@@ -49,7 +49,7 @@
           <version>10</version>
           <defaultLibBundleDir>lib</defaultLibBundleDir>
           <skinnyWars>true</skinnyWars>
-          <!-- Names without versions: @DependsOn refers to mq-ejb.jar. -->
+          <!-- File names omit the version, because @DependsOn refers to mq-ejb.jar by name. -->
           <outputFileNameMapping>@{artifactId}@@{dashClassifier?}@.@{extension}@</outputFileNameMapping>
           <modules>
             <webModule>
@@ -64,7 +64,8 @@
   </build>
 
   <profiles>
-    <!-- The slow tier tests the existing EAR, and this plugin has no property that skips it. -->
+    <!-- The slow test tier must not rebuild the EAR. The EAR plugin has no skip property, so this profile disables
+         it. -->
     <profile>
       <id>slow</id>
       <build>

@@ -120,7 +120,7 @@
 
   <build>
     <plugins>
-      <!-- Clusters wait for elections more than they compute. -->
+      <!-- Cluster tests mostly wait for elections, so they run in parallel. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

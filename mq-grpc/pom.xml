@@ -11,7 +11,7 @@
   <artifactId>mq-grpc</artifactId>
   <packaging>ejb</packaging>
   <name>mq-grpc</name>
-  <description>The gRPC edge: translates calls into calls of the broker.</description>
+  <description>The gRPC API, which translates gRPC requests into calls to the broker.</description>
 
   <dependencies>
     <dependency>
@@ -104,7 +104,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Many of these tests wait for a timeout. -->
+          <!-- Many of these tests mostly wait for timeouts, so two JVMs run them in parallel. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
             <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-server</artifactId>
   <name>mq-server</name>
-  <description>The launcher and, around it, one jar that runs alone: Payara Micro with the application in it.</description>
+  <description>The self-contained server jar: the launcher, Payara Micro and the application.</description>
 
   <properties>
     <payara.directory>${project.build.directory}/payara</payara.directory>
@@ -22,7 +22,7 @@
       <artifactId>mq-cli</artifactId>
       <version>${project.version}</version>
       <exclusions>
-        <!-- The nouns that this jar runs need no gRPC, whose classes would come before the application's own. -->
+        <!-- The CLI commands in this jar do not need gRPC, and its classes would shadow the application's copy. -->
         <exclusion>
           <groupId>io.mq</groupId>
           <artifactId>mq-client</artifactId>
@@ -57,7 +57,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- What mq-core hashes passwords with; it goes where that goes in the jar. -->
+      <!-- mq-core hashes passwords with this library, so the server jar packages the two together. -->
       <groupId>at.favre.lib</groupId>
       <artifactId>bcrypt</artifactId>
       <scope>provided</scope>
@@ -83,7 +83,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Payara Micro takes EARs only with two jars that the full server has and Micro leaves out. -->
+        <!-- To deploy an EAR, Payara Micro needs two additional jars from the full Payara Server. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -135,11 +135,13 @@
                   <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                 </manifest>
                 <manifestEntries>
-                  <!-- Payara Micro's own: it reaches into these packages and does not start without. -->
+                  <!-- These entries come from Payara Micro's manifest. It cannot start without access to these JDK
+                       packages. -->
                   <Start-Class>fish.payara.micro.impl.PayaraMicroImpl</Start-Class>
                   <Add-Exports>java.base/jdk.internal.ref jdk.naming.dns/com.sun.jndi.dns java.naming/com.sun.jndi.ldap</Add-Exports>
                   <Add-Opens>java.base/jdk.internal.loader java.base/java.lang java.base/java.net java.base/java.nio java.base/java.util java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal java.base/sun.net.www.protocol.jrt java.base/sun.net.www.protocol.jar java.base/java.io java.naming/javax.naming.spi java.rmi/sun.rmi.transport java.logging/java.util.logging java.management/javax.management java.management/javax.management.openmbean</Add-Opens>
-                  <!-- Netty and protobuf use sun.misc.Unsafe and native code; newer Javas want to be told. -->
+                  <!-- Netty and protobuf use sun.misc.Unsafe and native code. Newer JDKs warn unless native access is
+                       enabled. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </archive>

@@ -111,7 +111,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Drives the machine's own Chromium, in which axe-core checks the console's pages. -->
+    <!-- Selenium drives the installed Chromium, and axe-core checks the accessibility of the console's pages. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
@@ -123,7 +123,8 @@
       <artifactId>selenium</artifactId>
       <version>4.11.1</version>
       <scope>test</scope>
-      <!-- Only its script is used, and put into a page once rather than for each check. -->
+      <!-- The tests need only axe-core's script. They inject it themselves, once per page instead of once per
+           check. -->
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -135,7 +136,7 @@
     <dependency>
       <groupId>com.atlassian.oai</groupId>
       <artifactId>swagger-request-validator-core</artifactId>
-      <!-- Later versions need a newer Java than 17. -->
+      <!-- Later versions do not run on Java 17. -->
       <version>2.46.1</version>
       <scope>test</scope>
     </dependency>

@@ -115,7 +115,7 @@
 
   <build>
     <plugins>
-      <!-- Generates the served document from META-INF/openapi.yaml and the records with @Schema. -->
+      <!-- Generates the OpenAPI document from META-INF/openapi.yaml and the Java records annotated with @Schema. -->
       <plugin>
         <groupId>io.smallrye</groupId>
         <artifactId>smallrye-open-api-maven-plugin</artifactId>
@@ -140,7 +140,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- As dependencies, WebJars would end up in the EAR's lib directory, which is not served. -->
+          <!-- Unpacks the WebJars. As dependencies they would go in the EAR's lib directory, which is not served over
+               HTTP. -->
           <execution>
             <id>console-libraries</id>
             <phase>prepare-package</phase>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>mq-proto</artifactId>
   <name>mq-proto</name>
-  <description>The wire contract and the code that is generated from it.</description>
+  <description>The protobuf definitions of the gRPC API, and the code that is generated from them.</description>
 
   <properties>
     <buf>${project.build.directory}/buf</buf>
@@ -67,7 +67,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- All of it is generated: neither warnings nor Error Prone have anything to say about it. -->
+          <!-- All code in this module is generated, so compiler warnings and Error Prone are turned off. -->
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>

@@ -8,7 +8,7 @@ import io.mq.client.ProducerConfig;
 import java.time.Duration;
 import java.util.List;
 
-/** Publishes a message to the node at the given address, and prints it as a group receives it. */
+/** Publishes a message to the node at the given address, consumes the message in a group, and prints it. */
 class Shop {
     public static void main(String[] addresses) throws Exception {
         try (MqClient client = MqClient.forAddresses(List.of(addresses)).build()) {

@@ -1,4 +1,5 @@
 /**
- * Benchmarks. Comparative benchmarks alternate between the subject and a baseline within one run on the same machine.
+ * Benchmarks. A benchmark that compares a system with a baseline measures the two alternately, in one run on the same
+ * machine.
  */
 package io.mq.bench;

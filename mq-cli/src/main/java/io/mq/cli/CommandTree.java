@@ -49,8 +49,8 @@ final class CommandTree {
             CompletionCommand.class);
 
     /**
-     * Descriptions of the commands that the launcher script runs itself. The launcher lists the available ones in the
-     * system property {@code mq.launcher}.
+     * Descriptions of the commands that the launcher script runs itself. The launcher passes the names of the available
+     * commands in the system property {@code mq.launcher}.
      */
     private static final Map<String, String> LAUNCHED = Map.of(
             "server", "Start a node.",
@@ -67,8 +67,8 @@ final class CommandTree {
     private CommandTree() {}
 
     /**
-     * Builds the command tree. If the first word names a top-level command, only that command is added, because reading
-     * the annotations of all commands would double the startup time.
+     * Builds the command tree. Reading the annotations of all commands would double the startup time. So if the first
+     * word names a top-level command, the tree contains only that command.
      */
     static CommandLine of(CliInvocation call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
@@ -114,7 +114,7 @@ final class CommandTree {
         return command.userObject() == null;
     }
 
-    /** Returns the subcommands without duplicates for aliases, with the most common ones first. */
+    /** Returns the subcommands, most common first. A subcommand with aliases appears only once. */
     static List<CommandSpec> below(CommandSpec command) {
         return command.subcommands().values().stream()
                 .distinct()

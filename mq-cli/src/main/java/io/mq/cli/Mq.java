@@ -22,8 +22,8 @@ public final class Mq {
     private static final Duration OUTPUT_GRACE = Duration.ofSeconds(2);
 
     /**
-     * How long to wait after a signal for the command to end. It exceeds the time allowed for a running {@code --exec}
-     * program to finish and for its message to be settled.
+     * How long to wait after a signal for the command to end. This leaves time for a running {@code --exec} program to
+     * finish, and for mq to settle the message that the program was processing.
      */
     private static final Duration STOP_GRACE = Duration.ofSeconds(25);
 

@@ -104,8 +104,8 @@ final class UsageErrors {
     private UsageErrors() {}
 
     /**
-     * Rejects usage errors that picocli accepts, such as unknown words next to {@code --help}, or a launcher command
-     * that is not the first word.
+     * Rejects usage errors that picocli accepts. One example is an unknown word next to {@code --help}. Another is a
+     * command of the launcher script that is not the first argument.
      */
     static void check(CommandSpec command) {
         if (CommandTree.isLaunched(command)) {
@@ -155,7 +155,8 @@ final class UsageErrors {
                             OTHER_TOOL_HINTS.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
-            // Users of nats tend to add a topic here, because its consumer commands take a stream name first.
+            // Users of the nats CLI tend to pass a topic as well as a group, because that tool's consumer commands take
+            // a stream name first.
             boolean isOfGroup = command.parent().userObject() instanceof GroupCommand
                     && command.positionalParameters().size() == 1;
             return "unexpected argument '%s'%s; %s"

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the unpacked archive, and runs the Java client from its Maven repository against the archive's server. */
+/**
+ * Tests the unpacked distribution archive. Also runs the Java client from the packaged Maven repository against the
+ * archive's server.
+ */
 class ArchiveIT {
     @TempDir
     private static Path home;
@@ -83,7 +86,8 @@ class ArchiveIT {
     @Test
     void mavenProjectRunsWithTheClientFromItsRepository() throws IOException {
         shell.export("SHOP", Path.of("src/test/resources/shop").toAbsolutePath());
-        // A user's project picks other versions of a few libraries than this build does. They are downloaded once.
+        // The sample project resolves a few libraries to other versions than mq's build does. This local repository
+        // keeps them, so that they are downloaded only once.
         shell.export("M2", Path.of("target/m2").toAbsolutePath());
         shell.export("MVN", System.getProperty("dist.maven"));
         shell.export("DOWNLOADS", Path.of(System.getProperty("dist.downloads")).toUri());

@@ -42,7 +42,7 @@ final class DebianRoot {
         return shell.run("DEBIAN/" + call + " 3>&1");
     }
 
-    /** Runs the unit's command in the unit's directory and environment. */
+    /** Runs the command of the systemd unit, with the unit's working directory and environment. */
     Job startService() throws IOException {
         return shell.start("""
                 unit() { sed -n "s/^$1=//p" "$DPKG_ROOT/lib/systemd/system/mq.service"; }

@@ -39,7 +39,8 @@ class DebianServiceIT {
         secure();
         try (Job service = debian.startService()) {
             service.awaitGreeting();
-            // The upgrade succeeds once the node is the leader, and enables queue groups.
+            // Queue groups are enabled by "cluster upgrade". Retry that command, because it fails until the node is the
+            // leader.
             await().atMost(Shell.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> shell.run("admin cluster upgrade --yes"));

@@ -21,7 +21,10 @@ record Metrics(String text) {
     private static final Pattern LABELS =
             Pattern.compile("(?:\\b(?:by|on) \\(|^label_values\\(.*, |\\{\\{|\\$labels\\.)(\\w+(?:, \\w+)*)");
 
-    /** Returns the query's selectors that match no series, and its labels that no selected series has. */
+    /**
+     * Returns what the query uses but the node does not expose: selectors that match no series, and labels that none of
+     * the selected series has.
+     */
     List<String> missingFor(Query query) {
         List<String> missing = new ArrayList<>();
         List<String> selected = new ArrayList<>();
@@ -45,7 +48,9 @@ record Metrics(String text) {
         return missing;
     }
 
-    /** @param values pipe-separated values that must all occur, or a variable, which matches any value */
+    /**
+     * @param values the label values that must all occur, separated by pipes; a dashboard variable matches any value
+     */
     private static boolean has(List<String> series, String label, String values) {
         Set<String> found = series.stream()
                 .flatMap(line -> MATCHER.matcher(line).results())

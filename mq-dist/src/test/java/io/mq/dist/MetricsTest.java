@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Verifies that the check of the dashboard and alerts detects missing metrics and labels. */
+/** Tests the helper that finds missing metrics and labels in the queries of the dashboard and the alerts. */
 class MetricsTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """

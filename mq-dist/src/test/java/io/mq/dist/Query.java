@@ -12,7 +12,7 @@ import org.yaml.snakeyaml.Yaml;
 /**
  * The Prometheus query of a dashboard panel, a dashboard variable or an alert.
  *
- * @param texts its legend or annotations, which name labels of the result
+ * @param texts the panel's legend or the alert's annotations, which may refer to labels of the query result
  */
 record Query(String expression, String texts) {
     /** @param file a dashboard or an alert rules file; the YAML parser also reads JSON */

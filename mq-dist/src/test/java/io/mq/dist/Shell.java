@@ -26,7 +26,7 @@ final class Shell {
     /** The exit status and output of a finished command. */
     record Outcome(int status, String output, String errors) {}
 
-    /** A command that may still run. Closing kills it. */
+    /** A command that may still be running. Closing the job kills the command. */
     record Job(Process process, Path output, Path errors) implements AutoCloseable {
         Outcome end() throws IOException {
             await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT).until(() -> !process.isAlive());

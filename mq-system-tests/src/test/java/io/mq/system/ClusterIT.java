@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A single node grows into a cluster with one shard. Any node serves consumers, and the loss of the leader loses
- * nothing.
+ * Grows a single node into a cluster with one shard. Tests that every node serves consumers, and that no data is lost
+ * when the leader fails.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT extends ConsumersContract {

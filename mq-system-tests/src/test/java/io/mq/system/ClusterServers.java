@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 /** Three local servers that are configured as a cluster. The test launches each of them. */
 final class ClusterServers implements AutoCloseable {
 
-    /** Servers that boot at once on two cores take half a minute each, and longer beside other tests. */
+    /**
+     * The timeout for waits on the cluster. Servers that start together on two cores take half a minute each, and
+     * longer while other tests run.
+     */
     static final Duration SOON = Duration.ofMinutes(4);
 
     static final int SIZE = 3;

@@ -51,8 +51,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the documented consumer behavior at each node, regardless of leadership. Each test verifies its results through
- * the next node.
+ * Tests the documented consumer behavior at each node, whether or not that node is a leader. Each test acts on one node
+ * and verifies the results through the next node.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConsumersContract {

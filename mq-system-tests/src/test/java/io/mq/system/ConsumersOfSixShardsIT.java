@@ -68,7 +68,10 @@ class ConsumersOfSixShardsIT extends QueuesContract {
                 .toList();
     }
 
-    /** Nothing is committed, so a reassigned partition would be redelivered from its first message. */
+    /**
+     * The consumers never commit. If the node failure caused a partition to be reassigned, the test would therefore see
+     * that partition's messages again.
+     */
     @Test
     @Order(Integer.MAX_VALUE)
     void lossOfANodeEndsNoOtherNodesStreamAndHasNothingSentAgain() {

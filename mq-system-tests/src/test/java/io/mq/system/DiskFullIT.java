@@ -55,7 +55,10 @@ class DiskFullIT {
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 
-    /** Links the unpacked runtime to another directory, so that only data fills the disk. */
+    /**
+     * Returns the server options. The server's runtime directory is a link to another file system, so that only data
+     * fills the small disk.
+     */
     private ServerOptions options(String freeBytesMin) throws IOException {
         Path data = disk.resolve("data");
         Path runtime = Files.createDirectories(directory.resolve("runtime"));
@@ -82,7 +85,8 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
-            // A fast producer is stopped before the free-space threshold, and later checkpoints release journal files.
+            // The node refuses a fast producer before free space falls to the threshold, and later checkpoints free
+            // more space by releasing journal files. So keep filling the disk until free space stays low.
             await().atMost(RecordingCall.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** A process that takes one message of a queue group, prints its attempt, and waits to be killed. */
+/** A process that takes one message of a queue group, prints the attempt number, and waits to be killed. */
 final class DoomedConsumer {
 
     private DoomedConsumer() {}

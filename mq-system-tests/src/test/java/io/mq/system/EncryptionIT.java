@@ -56,7 +56,10 @@ class EncryptionIT {
         keyFile = Files.writeString(directory.resolve("master.key"), "5a".repeat(32) + "\nspare " + SPARE_KEY + "\n");
     }
 
-    /** Publishes a message whose payload, key and header have the marker in them, and returns its payload. */
+    /**
+     * Publishes a message and returns its payload. The payload, key and header contain the marker text that the tests
+     * search for on disk.
+     */
     private static String publish(TestClient client, int number) {
         String text = MARKER + number + (number % 10 == 9 ? "x".repeat(LARGE_BYTES) : "");
         PublishRequest message = PublishRequest.newBuilder()
@@ -85,7 +88,9 @@ class EncryptionIT {
         return read;
     }
 
-    /** Stores the marker in two scheduled messages: one is dead-lettered and edited, and the other is not due yet. */
+    /**
+     * Stores the marker text in two scheduled messages. One is dead-lettered and edited, and the other is not due yet.
+     */
     private static void leaveJobs(TestClient client) {
         client.createTopic("jobs", 1);
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
@@ -120,7 +125,7 @@ class EncryptionIT {
 
     private static List<Path> filesWithMarker(Path root) throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
-            // The server's own archives are 200 MB on each node.
+            // Skip the server's own jar, war and ear files, which take 200 MB on each node.
             return all.filter(Files::isRegularFile)
                     .filter(file -> !file.toString().matches(".*/runtime/.*\\.[jew]ar"))
                     .filter(EncryptionIT::hasMarker)
@@ -172,7 +177,10 @@ class EncryptionIT {
         assertFlippedBitIsReported(options, published.size());
     }
 
-    /** Damages the last of {@code count} secrets, which are in the largest segment of a node that was stopped. */
+    /**
+     * Flips a bit in the last of {@code count} encrypted messages, and asserts that reading it fails. The node must be
+     * stopped, and the messages must be in its largest segment.
+     */
     private static void assertFlippedBitIsReported(ServerOptions options, int count) throws Exception {
         Path segment;
         try (Stream<Path> all = Files.walk(options.dataDirectory().resolve("shards"))) {
@@ -195,8 +203,9 @@ class EncryptionIT {
     }
 
     /**
-     * Enables encryption with a rolling restart. One node then loses its disk and fetches a snapshot. All nodes must start
-     * without the key, because a node of a new cluster that has the key is not ready until all nodes have it.
+     * Enables encryption with a rolling restart. One node then loses its disk and fetches a snapshot. All nodes first
+     * start without the master key. In a new cluster, a node that started with the key would not become ready until all
+     * other nodes had the key too.
      */
     @Test
     void clusterThatWasRestartedNodeByNodeStoresNothingReadable() throws Exception {
@@ -218,8 +227,8 @@ class EncryptionIT {
             for (int i = 0; i < ClusterServers.SIZE; i++) {
                 running.get(i).terminate();
                 assertThat(running.get(i).awaitExit(SOON)).isPresent();
-                // Encryption cannot begin while a node is down, so this large and this small message are stored as
-                // plaintext in the open files of the Raft log.
+                // Publish one large and one small message. Encryption cannot begin while a node is down, so both are
+                // stored as plaintext in the Raft log's current files.
                 try (TestClient client = new TestClient(
                         running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
                     published.add(publish(client, 109 + 10 * i));
@@ -251,7 +260,7 @@ class EncryptionIT {
             awaitMember(anew);
             try (TestClient client = new TestClient(anew.grpcAddress())) {
                 assertThat(read(client, published.size())).isEqualTo(published);
-                // The node may become a shard leader meanwhile.
+                // Retry, because calls may fail while the node takes over the leadership of a shard.
                 soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                         .untilAsserted(() -> assertJobsAreKept(client));
             }
@@ -266,7 +275,7 @@ class EncryptionIT {
         servers.set(node, "mq.checkpoint.interval", "2s");
     }
 
-    /** The topic has keys in both shards. */
+    /** Creates and shreds a topic with two partitions, so that the topic has encryption keys in both shards. */
     private void shredAnotherTopic(ServerProcess server) throws IOException {
         try (TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("doomed", 2);
@@ -286,7 +295,7 @@ class EncryptionIT {
         assertThat(run.output())
                 .contains("'doomed' is deleted", "(line 1 of the key file)")
                 .doesNotContain("line 2", "still need");
-        // The node that starts next must not need the previous master key.
+        // Remove the previous master key from the file, to prove that the next node starts without that key.
         Files.writeString(keyFile, SPARE_KEY);
     }
 

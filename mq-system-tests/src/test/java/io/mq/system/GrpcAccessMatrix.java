@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Tries every RPC with each kind of credentials. The server needs a topic "orders" with a message; the last call
- * deletes it.
+ * Tries every RPC with each kind of credentials. The server needs a topic "orders" with a message. The last call
+ * deletes that topic.
  */
 final class GrpcAccessMatrix {
 
@@ -42,7 +42,10 @@ final class GrpcAccessMatrix {
     private static final Set<String> FOR_EVERY_USER = Set.of(
             "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens");
 
-    /** Requests are built from their descriptors: each text field of one of these names gets its value. */
+    /**
+     * The values of string fields in requests, by field name. Each request is built from its protobuf descriptor and
+     * these values.
+     */
     private static final Map<String, String> TEXTS = Map.of(
             "topic", "orders",
             "topics", "orders",
@@ -63,7 +66,10 @@ final class GrpcAccessMatrix {
         this.channel = channel;
     }
 
-    /** Each argument is the value of an authorization header; the stranger has no permission. */
+    /**
+     * Asserts the status of every RPC for each kind of caller. The arguments are values of the authorization header.
+     * {@code stranger} belongs to a valid user without any permission.
+     */
     void assertAnswers(List<String> invalid, String stranger, String admin) throws Exception {
         for (MethodDescriptor<?, ?> method : methods()) {
             String name = method.getBareMethodName();
@@ -123,7 +129,8 @@ final class GrpcAccessMatrix {
                     .build();
         }
         if (request instanceof SubscribeRequest subscribe) {
-            // A member of a group might be sent nothing, and the call would never answer.
+            // Subscribe without a group. A group member might get no message, and the test would wait for a response in
+            // vain.
             return (Q) subscribe.toBuilder().clearConsumerGroup().build();
         }
         return (Q) request;

@@ -36,7 +36,10 @@ class JavaExamplesIT {
     private static final Path PAGE = Path.of("../docs/how-to/use-the-java-client.md");
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-    /** Declares the names that examples use without declaring them. An example's own variables shadow these. */
+    /**
+     * The class into which each example is inserted. It declares the variables that examples assume to exist. An
+     * example may shadow them with its own variables.
+     */
     private static final String TEMPLATE = """
             import io.mq.batch.Compression;
             import io.mq.client.*;
@@ -76,7 +79,7 @@ class JavaExamplesIT {
         try (MqClient client = MqClient.forAddress("127.0.0.1", port).build()) {
             publishAndConsume(client);
             workAndRedrive(client);
-            // Only compiled, because the shared node has no TLS.
+            // This example is compiled but not run, because the shared node has no TLS.
             assertThat(compileNext(".tls(", client, null)).isNotNull();
         } finally {
             background.shutdownNow();

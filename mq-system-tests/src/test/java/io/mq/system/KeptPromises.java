@@ -18,7 +18,10 @@ final class KeptPromises {
         return Path.of("released", release);
     }
 
-    /** Asserts that each entry of {@code found} has all lines of the recorded file that its key names. */
+    /**
+     * Asserts that the current behavior includes everything that was recorded for the release. Each key of
+     * {@code found} names a recorded file, and the value must contain all lines of that file.
+     */
     static void assertKept(String release, Map<String, Promises> found) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Map.Entry<String, Promises> each : found.entrySet()) {

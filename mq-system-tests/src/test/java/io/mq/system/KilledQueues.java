@@ -24,12 +24,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Queues that are busy when the first node is killed. Each has partitions in all shards, so that node leads some of
- * them.
+ * Queues that are busy when the first node is killed. Each queue has partitions in all shards, so the killed node leads
+ * some partitions of each queue.
  */
 final class KilledQueues {
 
-    /** Whether a cluster gets as many messages as a single node, which takes a minute longer. */
+    /** Whether cluster tests use as many messages as single-node tests. Enabling this adds a minute. */
     private static final boolean IS_CLUSTER_FULL_SIZE = Boolean.getBoolean("mq.system.full-size");
 
     private static final int BATCH_MESSAGES = 5000;
@@ -40,7 +40,10 @@ final class KilledQueues {
 
     private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
 
-    /** Whether the heap is measured. With fewer messages, a few megabytes of noise would hide their memory use. */
+    /**
+     * Whether the queues have the full number of messages. Only then is the heap measured, because a few megabytes of
+     * noise would hide the memory use of fewer messages.
+     */
     final boolean isFullSize;
 
     final int gapCount;
@@ -121,7 +124,8 @@ final class KilledQueues {
     private void delayMany() throws IOException {
         heapBytesWithoutDelayed = liveHeapBytes();
         PublishBatchRequest batch = TestQueue.batch(DELAYED_BATCH_MESSAGES).build();
-        // An election under this load leaves some outcomes unknown, so each retry resumes from the stored count.
+        // This load may cause an election, which leaves the outcome of a publish unknown. So each retry first asks how
+        // many messages are stored, and continues from there.
         await().atMost(Duration.ofMinutes(5))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {

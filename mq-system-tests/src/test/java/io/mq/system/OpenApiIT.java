@@ -57,7 +57,7 @@ class OpenApiIT {
     private static OpenAPI document;
     private static OpenApiInteractionValidator validator;
 
-    /** The operations that were called, as method and path of the document. */
+    /** The operations that were called, each as its HTTP method and its path in the OpenAPI document. */
     private final Set<String> called = new TreeSet<>();
 
     @BeforeAll
@@ -80,7 +80,7 @@ class OpenApiIT {
         call(status, method, target, "", "");
     }
 
-    /** Sends a request that the document allows, and expects an answer that it describes. */
+    /** Sends a request, and asserts that both the request and the response conform to the OpenAPI document. */
     private String call(int status, String method, String target, String contentType, String body)
             throws IOException, InterruptedException {
         URI uri = URI.create(server.httpUrl() + target);

@@ -40,13 +40,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the guarantees of queue groups, starting with ten cases that other brokers have failed. Calls rotate through
- * the nodes. The class extends the contract of log groups in order to share its servers.
+ * Tests the guarantees of queue groups. The first ten tests are cases that other brokers have got wrong. Calls go to
+ * each node in turn. This class extends the log group tests only to share their servers.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class QueuesContract extends ConsumersContract {
 
-    /** Tests with this order run after the others and share one kill. */
+    /**
+     * The JUnit order of the tests that need a node to be killed. They run after the other tests, and the node is
+     * killed only once for all of them.
+     */
     private static final int AFTER_THE_KILL = Order.DEFAULT + 1;
 
     private TestQueue queue;
@@ -172,7 +175,8 @@ abstract class QueuesContract extends ConsumersContract {
     void ofABatchOfFiftyWithOneCrasherExactlyOneDies() {
         allowAttempts(5);
         queue.publish(0, batch(50));
-        // A worker that gets the poison message settles nothing in its batch. The short lease only speeds up the test.
+        // Simulate a worker that crashes on the poison message, so that the leases of its whole batch expire.
+        // Shortening the leases to 100 ms only speeds up the test.
         Settlement.Builder crash = as(Action.RENEW).setDelay(millis(100));
         List<Message> all = queue.receive();
         assertThat(all).hasSize(50);

@@ -193,7 +193,10 @@ class RestIT {
                 .isEmpty();
     }
 
-    /** A server with a thread per sender would answer the GET only after it had closed the senders' connections. */
+    /**
+     * Slow senders must not occupy the server's threads. If they did, the server could answer the GET only after
+     * closing their connections.
+     */
     @Test
     void moreClientsSendSlowlyThanThereAreThreads() throws Exception {
         create("slow", 1);

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the request contract on the real server, where the container may respond before a resource is reached. */
+/**
+ * Runs the shared HTTP request tests against the real server. There, the container may answer a request before it
+ * reaches mq's REST code.
+ */
 @ExtendWith(SharedServer.class)
 class RestRequestsIT extends RequestsContract {
 

@@ -45,7 +45,7 @@ class RestartIT {
 
     private static final int MESSAGES = 20_000;
 
-    /** Longer than a boot on a loaded machine. */
+    /** The delivery timeout must outlast a server restart on a loaded machine. */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(10);
 
     private final List<CompletableFuture<Published>> sentAroundTheKill = new ArrayList<>();
@@ -201,7 +201,7 @@ class RestartIT {
         CompressedBatchesIT.assertRefused(client, calls);
     }
 
-    /** {@link SharedServer} names its data directory in an awkward configuration file. */
+    /** {@link SharedServer} sets its data directory in a configuration file that is deliberately hard to parse. */
     @Test
     void launcherAndApplicationFindTheSameDataDirectoryWhateverItIsCalled() {
         assertThat(calls.publish("kept", "second").getOffset()).isEqualTo(1);

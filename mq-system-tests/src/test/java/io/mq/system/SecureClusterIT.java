@@ -70,7 +70,8 @@ class SecureClusterIT {
         SecuredDirectory.secure(cluster.options(1), "--authority", authority);
         SecuredDirectory.secure(cluster.options(2), "--authority", authority);
         Files.copy(administrator.authorities().orElseThrow(), files.file("ca.pem"));
-        // As in the Kubernetes manifests, all nodes read the first administrator from one file, which is not deleted.
+        // As in the Kubernetes manifests, all nodes read the first administrator's credentials from one file, which is
+        // not deleted.
         secret = Files.move(securityFile(0, "first-administrator.properties"), directory.resolve("secret"));
         for (int i = 0; i < SIZE; i++) {
             cluster.set(i, "mq.access.first-administrator-file", secret.toString());
@@ -142,7 +143,10 @@ class SecureClusterIT {
         assertThat(get(server, login, "/api/v1/access/users").body()).contains(name);
     }
 
-    /** Opens streams through all nodes, two of which do not lead the topic's partition. */
+    /**
+     * Asserts that changing a password ends the user's streams on all nodes, including the two nodes that do not lead
+     * the topic's partition.
+     */
     private void assertNewPasswordEndsStreams() throws Exception {
         List<TestClient> clients = new ArrayList<>();
         try {

@@ -172,7 +172,10 @@ class SecureIT {
         }
     }
 
-    /** Leaves this machine's address throttled. */
+    /**
+     * Asserts that an unknown user name is treated like a wrong password. As a side effect, the server throttles later
+     * sign-ins from this machine's address.
+     */
     private void assertUnknownNameIsAWrongPassword(ServerProcess server, Login administrator) throws Exception {
         Optional<Path> guess = Optional.of(directory.resolve("guess"));
         Login known = new Login(administrator.authorities(), administrator.user(), guess);

@@ -36,7 +36,9 @@ final class Servers implements AutoCloseable {
         return new Servers(List.of(ServerProcess.start(options)), List.of(options), 1);
     }
 
-    /** Starts three nodes. The last is drained, and the other two share the leadership evenly. */
+    /**
+     * Starts three nodes. The last node is drained, so it leads no shard. The other two share the leadership evenly.
+     */
     static Servers cluster(Path directory, int shards) throws IOException {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
@@ -131,7 +133,8 @@ final class Servers implements AutoCloseable {
     }
 
     /**
-     * The full GC may pause the node long enough to lose leadership, so this waits until leadership is balanced again.
+     * Returns a node's heap use after a full GC. The GC pause may cost the node its leadership, so this method also
+     * waits until leadership is balanced again.
      */
     long liveHeapBytes(int node) throws IOException {
         long bytes = processes.get(node).liveHeapBytes();

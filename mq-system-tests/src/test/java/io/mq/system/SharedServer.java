@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A single node that the test classes of one JVM use one after the other, because a boot takes longer than most
- * classes. Each class finds it running, without topics and groups. A test may stop or kill it; it restarts with the
- * same data and ports.
+ * A single node that the test classes of one JVM use in turn, because starting a node takes longer than running most
+ * classes. When a class begins, the node is running and has no topics or groups. A test may stop or kill the node,
+ * which then restarts with the same data and ports.
  *
  * <p>Its log is {@code server.err} in a directory {@code target/shared-server…}.
  */
@@ -32,8 +32,9 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     static final int MESSAGE_BYTES_MAX = 100_000;
 
     /**
-     * Awkward on purpose, like files that people write: UTF-16, CRLF, quotes, a variable, and a name that needs
-     * escaping in a URL. {@link RestartIT} checks that the node follows it.
+     * A configuration file that is deliberately hard to parse, as users' files can be. It has UTF-16, CRLF, quotes, a
+     * variable, and a name that needs escaping in a URL. {@link RestartIT} checks that the node uses the configured
+     * directory.
      */
     private static final String CONFIGURATION = "\uFEFFmq.data-dir = \"${PLACE}/Größe & mehr %20\"\r\n";
 
@@ -41,7 +42,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     private static int httpPort;
     private static ServerProcess process;
 
-    /** Starts the node unless it runs. */
+    /** Starts the node unless it is already running. */
     static ServerProcess running() throws IOException {
         if (process == null || !process.isAlive()) {
             launch();
@@ -50,7 +51,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         return process;
     }
 
-    /** Launches the node, which must have ended, without waiting for it. */
+    /** Launches the node without waiting until it is ready. The previous process must have exited. */
     static ServerProcess launch() throws IOException {
         process = ServerProcess.launch(options);
         return process;
@@ -69,7 +70,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         if (options == null) {
             configure(Files.createTempDirectory(Path.of("target"), "shared-server")
                     .toAbsolutePath());
-            // JUnit closes what is in this store after the last class.
+            // JUnit closes the values in its root store after the last test class, which kills the node.
             AutoCloseable killer = () -> process.kill();
             context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(SharedServer.class, killer);
         }

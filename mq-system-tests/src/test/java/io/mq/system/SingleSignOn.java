@@ -14,7 +14,7 @@ import org.jose4j.jwt.JwtClaims;
 import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
-/** Issues JWTs with its own key. It uses a different library from the one with which the server verifies them. */
+/** Issues JWTs that are signed with a test key. This class uses a different JWT library than the server does. */
 final class SingleSignOn {
 
     private static final String ISSUER = "https://sso.invalid";

@@ -114,7 +114,7 @@ class StartIT {
 
     @Test
     void aSecondServerOnTheDataDirectoryIsRefusedAndSoIsADamagedJournalWithItsPlace() throws Exception {
-        // A checkpoint would cover the damage.
+        // Prevent checkpoints. After a checkpoint, recovery would skip the journal entries that this test damages.
         options = options.with("mq.checkpoint.interval", "1h");
         try (ServerProcess server = ServerProcess.start(options);
                 TestClient client = new TestClient(server.grpcAddress())) {

@@ -65,7 +65,7 @@ class StopIT {
     private Optional<Integer> exitStatus;
     private String log;
 
-    /** Keeps one HTTP/2 connection, which it opened before the application was deployed. */
+    /** This client keeps one HTTP/2 connection, which it opened before the server had deployed the application. */
     private RestClient rest;
 
     @BeforeAll
@@ -115,7 +115,10 @@ class StopIT {
         javaClient.close();
     }
 
-    /** A node that takes ten seconds to stop halts with a nonzero status. */
+    /**
+     * The exit status also shows that the stop was fast: a node that has not stopped after ten seconds halts with a
+     * nonzero status.
+     */
     @Test
     void nodeStopsInTimeAndWithoutComplaint() {
         assertThat(exitStatus).contains(0);

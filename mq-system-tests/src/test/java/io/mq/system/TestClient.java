@@ -12,7 +12,7 @@ import io.mq.proto.PublishResponse;
 import java.io.Closeable;
 import java.util.concurrent.TimeUnit;
 
-/** The generated stubs, and the calls that most tests begin with. */
+/** Provides the generated gRPC stubs, and shortcuts for the setup calls that most tests make. */
 final class TestClient implements Closeable {
 
     private static final int DEADLINE_SECONDS = 90;

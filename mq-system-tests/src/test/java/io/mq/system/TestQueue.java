@@ -41,7 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The calls of one queue group in one topic.
+ * Test helpers that make the gRPC calls for one queue group and one topic.
  *
  * @param clients supplies the client for each call
  */

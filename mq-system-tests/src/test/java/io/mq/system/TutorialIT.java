@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the tutorial's lines that begin with {@code $} in a shell. Each must succeed and print the output shown below
- * it. The node is not killed, because a restart is slow and {@link KillIT} covers it.
+ * it. The test skips the step that kills the node, because a restart is slow and {@link KillIT} already tests recovery.
  */
 @ExtendWith(SharedServer.class)
 class TutorialIT {
@@ -90,7 +90,8 @@ class TutorialIT {
     private void run(String command, String shown) throws Exception {
         Path output = home.resolve("output");
         int status = start(command, output).waitFor();
-        // The tutorial assumes the default address, for which the CLI prints no MQ_SERVER notice.
+        // The tutorial shows output for the default address. This test sets MQ_SERVER, so remove the notice that the
+        // CLI prints about it.
         String printed = Files.readString(output).replaceAll("(?m)^.*\\(MQ_SERVER\\)\\.\n", "");
         assertThat(status).as("%s: %s", command, printed).isZero();
         if (!shown.isEmpty()) {

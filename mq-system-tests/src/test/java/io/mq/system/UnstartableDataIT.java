@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens data directories that version 0.3.0 wrote with its default settings, and then could not open itself. */
+/**
+ * Tests that this version opens data directories on which version 0.3.0 failed to restart. Version 0.3.0 wrote them
+ * with its default settings.
+ */
 class UnstartableDataIT {
 
     private static final int HEAP_TOO_SMALL = 9;
@@ -56,7 +59,10 @@ class UnstartableDataIT {
         }
     }
 
-    /** Ten groups each acked one of 64,000 messages, and nacked most others with a reason of 200 characters. */
+    /**
+     * The data has 64,000 messages and ten queue groups. Each group acked one message, and nacked most others with a
+     * reason of 200 characters.
+     */
     @Test
     void oversizedQueueStateOpensWithTheHeapThatTheErrorNames() throws Exception {
         ServerOptions options = unpack("many-nacks.zip");

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares the log group delivery throughput of two server versions on a single node. */
+/** Compares how fast two server versions deliver messages to log groups on a single node. */
 @Command(
         name = "delivery",
         description = {

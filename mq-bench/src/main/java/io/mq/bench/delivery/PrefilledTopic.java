@@ -26,7 +26,10 @@ public final class PrefilledTopic {
     private final IntFunction<MqClient> clients;
     private long stored;
 
-    /** The number of groups created so far. Each read uses a new group name, so that it starts at the beginning. */
+    /**
+     * The number of groups created so far. Each read uses a new group, because a new group starts at the beginning of
+     * the topic.
+     */
     private int groupsMade;
 
     /** A filter that matches one in every {@code oneIn} messages. */
@@ -35,7 +38,7 @@ public final class PrefilledTopic {
         static final Selection ALL = new Selection("", 1);
     }
 
-    /** @param clients creates a new client for the given client number */
+    /** @param clients a factory that takes a client's index and creates that client */
     public PrefilledTopic(ProducerConfig config, IntFunction<MqClient> clients) {
         this.config = config;
         this.clients = clients;

@@ -100,7 +100,7 @@ abstract class EchoCommand implements Callable<Integer> {
 
     private void report(Medians medians, Map<String, Object> memory) {
         Map<String, Object> results = new LinkedHashMap<>();
-        // In human-readable output, the progress lines have already shown the medians.
+        // Print the medians only as JSON or CSV. In human-readable output, the progress lines have already shown them.
         if (!output.isHumanReadable()) {
             results.put("workload", name);
             results.put("bytes", (long) bytes);

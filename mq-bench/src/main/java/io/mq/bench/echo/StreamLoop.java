@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A closed loop that sends all requests on one bidirectional stream. The first request initializes the stream; its
- * response is not counted and starts the load.
+ * A closed loop that sends all requests on one bidirectional stream. The first request only initializes the stream. The
+ * load starts when the first response arrives, and that response is not counted.
  *
  * <p>After the first request, all code runs on the Netty event loop thread. Only the in-flight limit throttles sending,
  * so gRPC's ready state is not checked.

@@ -129,7 +129,10 @@ public final class ClustersCommand implements Callable<Integer> {
         }
     }
 
-    /** Kills a leader and returns statistics over each partition's longest delivery delay during the failover. */
+    /**
+     * Kills a leader and measures the longest delivery delay of each partition during the failover. Returns statistics
+     * of these delays.
+     */
     private DoubleSummaryStatistics gaps(DeliveringCluster cluster) throws Exception {
         Node killed;
         List<Double> gaps;

@@ -41,7 +41,10 @@ final class DeliveringCluster implements Closeable {
             new PrefilledTopic(ProducerConfig.builder(TOPIC).build(), this::client);
     private boolean isWarm;
 
-    /** The messages and bytes that a node has delivered, and its total CPU time for all activity. */
+    /**
+     * The messages and bytes that a node has delivered, and the node's total CPU time, including work other than
+     * delivery.
+     */
     record Work(long messages, long bytes, long cpuNanos) {
 
         private Work since(Work earlier) {

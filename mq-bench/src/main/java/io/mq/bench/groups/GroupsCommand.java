@@ -88,7 +88,9 @@ public final class GroupsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Summarizes each node's share of the delivered bytes, and its bytes and CPU time per message. */
+    /**
+     * Summarizes for each node its fraction of all delivered bytes, its bytes per message and its CPU time per message.
+     */
     static Map<String, Object> nodes(List<Work> work) {
         double all = work.stream().mapToLong(Work::bytes).sum();
         List<Double> shares = new ArrayList<>();

@@ -34,7 +34,10 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class MembersCommand implements Callable<Integer> {
 
-    /** Keeps a client's calls, including its per-shard streams, below the server's limit per connection. */
+    /**
+     * The number of group members that share one client. It keeps the client's open calls, including the streams for
+     * each shard, below the server's limit of calls per connection.
+     */
     private static final int MEMBERS_PER_CLIENT = 250;
 
     private static final int ASKED_AT_ONCE = 100;

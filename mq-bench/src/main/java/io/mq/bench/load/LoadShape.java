@@ -14,7 +14,8 @@ public record LoadShape(int bytes, int partitions, Spread spread, Compression co
     /** How each message's partition is chosen. */
     public enum Spread {
         /**
-         * Round-robin per message, so that the batches of all partitions fill concurrently, as they do with many keys.
+         * Each message goes to the next partition in turn. The batches of all partitions then fill concurrently, as
+         * they do when messages have many different keys.
          */
         ROUND_ROBIN,
 

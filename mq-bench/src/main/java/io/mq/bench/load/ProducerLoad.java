@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A producer on its own thread. At a fixed rate, each message carries its scheduled send time, which avoids coordinated
- * omission. At an unlimited rate, it carries its actual send time.
+ * omission. At an unlimited rate, each message carries its actual send time.
  */
 final class ProducerLoad implements Closeable {
 

@@ -27,8 +27,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the time per message of a real broker's publish path: parsing, validation, journaling, fsync and log append.
- * Concurrent publishes share one or a few fsyncs.
+ * Measures the time per message that a real broker needs for a publish: parsing, validation, journaling, fsync and log
+ * append. Concurrent publishes share one or a few fsyncs.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -36,7 +36,8 @@ import org.openjdk.jmh.annotations.TearDown;
 public class PublishBenchmark {
 
     /**
-     * Enough batches to exceed 256 KiB, above which the journal stores references to batches instead of their content.
+     * Enough batches to exceed 256 KiB in total. Above that size, the broker writes the batches directly to the
+     * partition log, and the journal stores only references to them.
      */
     static final int PLACED = 8;
 

@@ -31,7 +31,7 @@ final class Batches {
         return batch.setRecordsCrc((int) crc.getValue()).build();
     }
 
-    /** Returns one batch for each kind of corruption. Only the first has a wrong checksum. */
+    /** Returns one batch for each kind of corruption. Only the first batch has a wrong checksum. */
     static List<RecordBatch> damaged(int bytes) {
         RecordBatch sound = sound(bytes);
         return List.of(

@@ -8,7 +8,9 @@ import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Credit;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 
-/** Opens consumers that grant the maximum credit twice, overflowing a long, and then disconnect. */
+/**
+ * Opens consumers that grant the maximum credit twice and then disconnect. The sum of the two grants overflows a long.
+ */
 final class EndlessCredit extends PacedNeighbour {
 
     private static final String TOPIC = "bench-endless-credit";

@@ -7,7 +7,7 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 
-/** Commits offsets that it never received, using a generation that never existed. */
+/** A client that commits offsets that it never received, with an assignment generation that never existed. */
 final class InvalidCommits extends PacedNeighbour {
 
     private static final String TOPIC = "bench-false-commits";

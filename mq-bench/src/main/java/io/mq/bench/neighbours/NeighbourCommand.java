@@ -14,9 +14,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The main class of the child process that runs a misbehaving client. It prints {@code ready} once connected and starts
- * when it reads {@code begin}. At the next line or at end of input, it prints its action count, such as
- * {@code acts 29997}, and exits.
+ * The main class of the child process that runs a misbehaving client. The process prints {@code ready} once it is
+ * connected, and starts misbehaving when it reads {@code begin}. When it reads another line or its input ends, it
+ * prints its action count, such as {@code acts 29997}, and exits.
  */
 @Command(name = "neighbour")
 final class NeighbourCommand implements Callable<Integer> {

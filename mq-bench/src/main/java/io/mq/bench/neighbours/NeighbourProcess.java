@@ -16,8 +16,9 @@ import java.util.List;
 final class NeighbourProcess implements Closeable {
 
     /**
-     * A small heap and no optimizing JIT, to limit resource use. Direct memory is larger because it buffers the data
-     * that non-reading consumers receive, up to their flow control windows.
+     * The child JVM has a small heap and no optimizing JIT, to limit its resource use. It needs more direct memory than
+     * heap, because consumers that never read keep the received data there, up to the size of their flow control
+     * windows.
      */
     private static final List<String> JVM = List.of(
             "-Xms16m", "-Xmx64m", "-XX:MaxDirectMemorySize=512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");

@@ -17,7 +17,10 @@ import io.mq.proto.PublishBatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Consumers that grant credit for a backlog larger than their socket buffers and then never read it. */
+/**
+ * Consumers that grant credit for a backlog, but never read the messages. The backlog is larger than their socket
+ * buffers.
+ */
 final class NonReadingConsumers implements BadNeighbour {
 
     private static final String TOPIC = "bench-deaf-consumers";

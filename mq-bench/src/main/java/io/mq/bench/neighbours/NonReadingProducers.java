@@ -24,8 +24,8 @@ final class NonReadingProducers implements BadNeighbour {
     private static final int PAYLOAD_BYTES = 10;
 
     /**
-     * The smallest HTTP/2 flow control window, because the server accepts frames at full speed until their responses
-     * fill the window.
+     * The server accepts frames at full speed until its unread responses fill the client's HTTP/2 flow control window.
+     * The smallest window therefore triggers back-pressure soonest.
      */
     private static final int WINDOW_BYTES = 65_535;
 

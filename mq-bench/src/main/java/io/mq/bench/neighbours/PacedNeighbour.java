@@ -18,7 +18,8 @@ abstract class PacedNeighbour implements BadNeighbour {
     }
 
     /**
-     * @param self the endpoint and credentials used for misbehaving; {@code server} is used only to create the topic
+     * @param self the endpoint and credentials with which this client misbehaves; {@code server} is used only to create
+     *     the topic
      */
     PacedNeighbour(Endpoint server, String topic, int perSecond, Endpoint self) {
         this.channel = self.connect();

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
  * Formats the median results as one JSON line per workload and broker, including the broker's node count.
  *
  * <p>If a workload has several statistics, each appears under its own name, and {@code value} repeats the one named by
- * {@code figure}. The lines for mq also contain the ratio of its value to each other broker's. Peak resident memory is
- * included if the operating system reports it.
+ * {@code figure}. The lines for mq also contain the ratio of mq's value to the value of each other broker. Peak
+ * resident memory is included if the operating system reports it.
  */
 final class JsonLines {
 

@@ -11,7 +11,7 @@ final class Peers {
 
     static final Peer MQ = new MqPeer();
 
-    /** The brokers that mq is compared with, using their recommended settings, in result column order. */
+    /** The brokers that mq is compared with, in the order of the result columns. Each has its recommended settings. */
     static final List<Peer> OTHERS = new Tuning().peers();
 
     private Peers() {}

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Benchmarks each broker once per run, so that changing load on the machine affects all brokers alike. Only one broker
- * and one client process run at a time.
+ * Benchmarks the brokers in turn, and repeats that for each run, so that changing load on the machine affects all
+ * brokers alike. Only one broker and one client process run at a time.
  */
 final class PeersRun {
 

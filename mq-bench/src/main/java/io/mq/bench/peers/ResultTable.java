@@ -6,8 +6,8 @@ import io.mq.bench.peers.workload.Workload;
 import java.util.List;
 
 /**
- * Formats the results as a table with one column per broker and one for mq's ratio to each other broker, followed by a
- * table of memory use.
+ * Formats the results as a table. It has a column for each broker, and further columns for mq's result divided by each
+ * other broker's result. A table of memory use follows.
  */
 final class ResultTable {
 

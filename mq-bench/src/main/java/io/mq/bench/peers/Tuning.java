@@ -38,7 +38,10 @@ final class Tuning {
         KafkaPeer.requireValid(kafkaProducer);
     }
 
-    /** Returns the brokers that mq is compared with, with the overrides applied, in result column order. */
+    /**
+     * Returns the brokers that mq is compared with, in the order of the result columns. Their settings include the
+     * overrides.
+     */
     List<Peer> peers() {
         return List.of(
                 KafkaPeer.withDefaults(kafkaProducer), KafkaPeer.withFsync(kafkaProducer), new NatsPeer(natsInFlight));

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 public final class LowestPriority {
 
     /**
-     * In order of preference. Linux's idle scheduling class is preempted by any other thread, whereas a process at nice
-     * 19 still gets a share of the CPU.
+     * The command prefixes that lower a process's priority, best first. Any other thread preempts a process in Linux's
+     * idle scheduling class, whereas a process at nice 19 still gets a share of the CPU.
      */
     private static final List<List<String>> LAUNCHERS =
             List.of(List.of("chrt", "--idle", "0"), List.of("nice", "-n", "19"));

@@ -11,7 +11,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A security feature whose cost is measured, with the server configurations without and with the feature. */
-@SuppressWarnings("ImmutableEnumChecker") // Start holds only a flag and a map from Map.of.
+@SuppressWarnings("ImmutableEnumChecker") // The Start records are immutable.
 enum Layer {
     TLS(new Start(false, Map.of()), new Start(true, Map.of(Layer.SIGN_IN_KEY, "off"))),
     SIGN_IN(new Start(true, Map.of(Layer.SIGN_IN_KEY, "off")), new Start(true, Map.of())),

@@ -29,8 +29,8 @@ public record ResidentMemory(Path directory) {
     }
 
     /**
-     * Returns the peak since process start or the last {@link #resetPeak}. Linux may underreport it by a few hundred
-     * pages.
+     * Returns the peak resident size since process start or the last {@link #resetPeak}. Linux may underreport the peak
+     * by a few hundred pages.
      */
     public OptionalLong peakBytes() {
         return field("VmHWM");

@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 public final class ServerMemory {
 
     /**
-     * One GC is not enough, because direct buffers are freed only after a GC and the first metrics requests load
-     * classes.
+     * The number of full GCs per measurement. One is not enough, for two reasons: direct buffers are freed only after a
+     * GC, and the first metrics requests make the server load classes.
      */
     private static final int COLLECTIONS = 3;
 
@@ -59,7 +59,8 @@ public final class ServerMemory {
         OptionalLong heap = OptionalLong.empty();
         for (int i = 0; i < COLLECTIONS; i++) {
             jcmd.get().collectGarbage(pid);
-            // Read the heap use as of the last GC, because serving this request creates new garbage.
+            // Read the heap use as of the last GC. The current value would include the garbage from serving this
+            // metrics request.
             heap = bytes(MetricsPage.read(httpUrl, login), "jvm_memory_pool_collection_used_bytes", "");
         }
         OptionalLong rss = resident.bytes();

@@ -20,7 +20,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Base class of the benchmarks that measure a node when empty, when filled, and after a restart from SIGKILL. */
+/**
+ * Base class of the benchmarks that measure a node three times: when it is empty, when it is filled, and after it has
+ * been killed with SIGKILL and restarted.
+ */
 abstract class StateCommand implements Callable<Integer> {
 
     static final String TOPIC = "bench-state";
@@ -83,7 +86,8 @@ abstract class StateCommand implements Callable<Integer> {
 
     private static Map<String, Object> empty(RestartableServer server) throws IOException {
         Map<String, Object> results = new LinkedHashMap<>();
-        // Use a restart as the baseline. A first start does extra work and would make the later restart look fast.
+        // Restart the empty node to get a baseline. The very first start does extra work, so as a baseline it would
+        // make the restart of the filled node look too fast.
         results.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each benchmark stores as many messages as its per-message result is divided by. */
+/**
+ * JMH divides each benchmark's time by a declared message count. These tests check that the benchmark really stores
+ * that many messages.
+ */
 class PublishBenchmarkTest {
 
     private final PublishBenchmark benchmark = new PublishBenchmark();

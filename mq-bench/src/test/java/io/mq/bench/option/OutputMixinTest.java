@@ -89,7 +89,7 @@ class OutputMixinTest {
     private static final class Holder {
 
         @CommandLine.Mixin
-        @SuppressWarnings("UnusedVariable") // picocli reads it.
+        @SuppressWarnings("UnusedVariable") // picocli reads this field.
         private final OutputMixin output;
 
         Holder(OutputMixin output) {

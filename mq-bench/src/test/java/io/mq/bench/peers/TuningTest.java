@@ -71,7 +71,7 @@ class TuningTest {
     private static final class Holder {
 
         @Mixin
-        @SuppressWarnings("UnusedVariable") // picocli reads it.
+        @SuppressWarnings("UnusedVariable") // picocli reads this field.
         private final Tuning tuning;
 
         Holder(Tuning tuning) {

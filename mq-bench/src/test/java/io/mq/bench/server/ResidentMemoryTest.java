@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ResidentMemoryTest {
 
     /**
-     * A tolerance in bytes. The kernel sums its per-CPU page counters when it reports the current size, but not when it
-     * updates the peak.
+     * The number of bytes by which the reported peak may be too low. The kernel adds its per-CPU page counters to the
+     * current size, but not to the peak.
      */
     private static final long PAGES_NOT_YET_IN_THE_PEAK = 4 << 20;
 

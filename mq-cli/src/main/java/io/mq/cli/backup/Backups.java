@@ -27,7 +27,8 @@ public final class Backups {
 
     /** Saves a topic to the file and returns the number of messages saved. */
     public long save(String name, BackupFile file, boolean skipsDamaged) {
-        // Read the groups first, so that no saved committed offset is beyond the saved messages.
+        // Read the groups before the messages. Otherwise a group could commit an offset beyond the last saved message
+        // in the meantime.
         List<Json> groups = SavedGroups.describe(rest, name);
         Json topic = rest.get(Route.of("topics", name));
         Json head = Json.of("topic", name)
@@ -85,7 +86,8 @@ public final class Backups {
                         progress.show(line - 1, line - 1, total);
                     }));
             groups.restore(rest, name);
-            // Apply the topic settings last, because older messages may exceed the current size limit.
+            // Apply the topic settings only after the messages are restored. The settings include a message size limit,
+            // which older messages may exceed.
             rest.send("PATCH", topic, Json.of("config", head.object("config")));
         } catch (ExitException e) {
             throw e.withOutcome(undo(topic, name));

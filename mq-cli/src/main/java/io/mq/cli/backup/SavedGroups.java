@@ -82,8 +82,8 @@ final class SavedGroups {
     }
 
     /**
-     * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because they
-     * also apply to its other topics.
+     * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because
+     * changing them would also affect the group's other topics.
      */
     void restore(RestClient rest, String topic) {
         for (Json group : groups) {

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads a topic's messages for a backup. For each partition it first reads the kept messages (unsettled messages that
- * queue groups keep beyond retention) and then the log.
+ * Reads a topic's messages for a backup. When retention deletes messages that a queue group has not settled, the node
+ * keeps copies, called kept messages. For each partition, this class reads the kept messages first and then the log.
  */
 final class SavedMessages {
 
@@ -34,7 +34,7 @@ final class SavedMessages {
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
-    /** End offsets by partition, for the partitions whose kept messages have not been read yet. */
+    /** The end offset of each partition whose kept messages (copies that outlive retention) have not been read yet. */
     private final Map<Integer, Long> unvisited = new LinkedHashMap<>();
 
     private long saved;
@@ -42,7 +42,8 @@ final class SavedMessages {
 
     /**
      * @param topic the topic description returned by the node
-     * @param onDamage receives a description of each corrupt offset range; the range is skipped unless it throws
+     * @param onDamage receives a description of each corrupt offset range; the range is skipped unless the callback
+     *     throws
      */
     SavedMessages(RestClient rest, Json topic, Progress progress, Consumer<String> onDamage) {
         this.rest = rest;
@@ -57,8 +58,8 @@ final class SavedMessages {
     }
 
     void readInto(Sink file, StopRequest stop) {
-        // Read a partition's kept messages only after its first log message has arrived. Until then, retention may
-        // still advance the start of the log.
+        // Retention may still turn log messages into kept messages. So wait for the partition's first log message, and
+        // only then read the kept messages below its offset.
         Sink log = message -> {
             if (unvisited.remove(message.partition()) != null) {
                 readKept(message.partition(), message.offset(), file, stop);

@@ -104,8 +104,8 @@ public final class CliInvocation {
     }
 
     /**
-     * Prompts for confirmation of a destructive action. If there is no prompt ({@code --yes} or no terminal), it still
-     * prints the target node when a context or an environment variable selected that node.
+     * Prompts for confirmation of a destructive action, unless {@code --yes} is set or there is no terminal. If a saved
+     * context or an environment variable selected the node, the node's address is printed even without a prompt.
      */
     void confirm(String action) {
         Optional<String> redirection = target.redirection();
@@ -121,8 +121,8 @@ public final class CliInvocation {
     }
 
     /**
-     * Prompts for confirmation only if a context or an environment variable selected the node, because the user may
-     * then not realize which node is affected.
+     * Prompts for confirmation only if a saved context or an environment variable selected the node. In that case, the
+     * user may not realize which node is affected.
      */
     void confirmTarget(String action) {
         if (target.redirection().isPresent()) {

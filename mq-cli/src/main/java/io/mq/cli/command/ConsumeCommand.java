@@ -99,8 +99,8 @@ public final class ConsumeCommand implements Runnable {
     }
 
     /**
-     * Accepts kcat's {@code -f}. It is not in the shared print options because {@code tail} uses {@code -f} for
-     * {@code --follow}.
+     * Accepts {@code -f} for the output format, as kcat does. The shared print options cannot define {@code -f},
+     * because {@code tail} uses it for {@code --follow}.
      */
     @Option(names = "-f", paramLabel = "TEXT", description = "Short for --format.")
     void setFormat(String text) {

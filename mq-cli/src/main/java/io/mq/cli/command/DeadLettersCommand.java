@@ -276,8 +276,8 @@ public record DeadLettersCommand(CliInvocation call) {
             throw ExitException.failed(whyNotAll(route, choice.places, state) + "; nothing was discarded");
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
-        // Send the confirmed count, so that the node rejects the request if the number of matching messages changed
-        // while the prompt was open.
+        // Send the message count that the user confirmed. The node then rejects the request if the number of matching
+        // messages changed while the prompt was open.
         Json result = call.rest()
                 .send("POST", route.below("discard"), order.with("dryRun", null).with("expected", count));
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");

@@ -170,8 +170,8 @@ public final class PublishCommand implements Runnable {
             if (isWhole) {
                 publishOne(format.parse(new Lines(in, "the input", shell.stop()).rest()));
             } else if (delay != null || deliverAt != null) {
-                // Publish scheduled messages one by one, because streams do not accept them and each has an ID to
-                // print.
+                // Publish scheduled messages one by one. Publish streams do not accept scheduled messages, and the
+                // command must print the ID of each.
                 InputMessages.open(in, format, shell.stop()).forEach((message, line) -> publishOne(message));
             } else {
                 stream(InputMessages.open(in, format, shell.stop()), isTyped);

@@ -15,16 +15,25 @@ final class DrainWatch {
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    /** How long to wait for a paused queue. It exceeds the interval between the circuit breaker's trial deliveries. */
+    /**
+     * How long to wait for a queue that the circuit breaker has paused. The wait is long enough for the breaker's next
+     * trial delivery, which may resume the queue.
+     */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(12);
 
     private final String topic;
     private final Consumer<String> notes;
 
-    /** The last reason shown to the user, with digits removed so that changing counts do not repeat the message. */
+    /**
+     * The last reason for waiting that was shown to the user. Its digits are removed, so that a reason is not shown
+     * again when only a count has changed.
+     */
     private String shown = "";
 
-    /** The worker's idle time at the last check at which the queue could still make progress without an operator. */
+    /**
+     * How long the worker had been idle when a check last found that the queue could make progress. The length of a
+     * pause is measured from this value.
+     */
     private Duration idleWhenMoving = Duration.ZERO;
 
     DrainWatch(String topic, Consumer<String> notes) {

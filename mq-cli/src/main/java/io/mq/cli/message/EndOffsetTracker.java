@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Detects when a consumer has reached the end offsets that the partitions had when it started.
+ * Detects when a consumer has read all messages that existed when the consumer started.
  *
- * <p>Tracking received offsets is not enough, because expired and filtered messages never arrive and other group
- * members read some partitions. A timeout is not enough either, because the node may be slow. So when a poll returns
+ * <p>Tracking received offsets is not enough: expired and filtered messages never arrive, and some partitions may
+ * belong to other group members. A timeout is not enough either, because the node may be slow. So when a poll returns
  * nothing, this class queries the node for remaining messages.
  */
 final class EndOffsetTracker {

@@ -20,8 +20,8 @@ import java.util.Optional;
 public record InputFormat(InputMessage given, Encoding encoding, Optional<String> keySeparator, boolean isJson) {
 
     /**
-     * The allowed JSON members. Those after {@code partition} are ignored; they are accepted so that the output of
-     * other commands can be republished.
+     * The JSON members that an input line may have. The members listed after {@code partition} are accepted but
+     * ignored, so that the output of other commands can be republished.
      */
     private static final List<String> MEMBERS = List.of(
             "payload",
@@ -93,8 +93,8 @@ public record InputFormat(InputMessage given, Encoding encoding, Optional<String
     }
 
     /**
-     * Returns the partition that a JSON line requests. If the line also has an offset, the partition is ignored: it
-     * then refers to the source topic, which may have had more partitions.
+     * Returns the partition that a JSON line requests. A line with an offset was consumed from a topic, which may have
+     * had more partitions than the target topic. The partition of such a line is therefore ignored.
      */
     private static Optional<Integer> wantedPartition(Json json) {
         if (json.has("offset") || !json.has("partition")) {

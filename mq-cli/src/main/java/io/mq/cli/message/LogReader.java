@@ -26,8 +26,8 @@ public final class LogReader {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /**
-     * Commit errors that are safe to ignore. The partition was reassigned or the group was moved by a seek, and the
-     * current owner resumes from the group's offset.
+     * Commit errors that are safe to ignore. They mean that the partition was reassigned, or that a seek moved the
+     * group's offsets. In both cases, the partition's current owner resumes from the committed offset.
      */
     private static final Set<String> OVERTAKEN = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
 

@@ -6,7 +6,10 @@ import io.mq.client.StartFrom;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The start position in each partition: the end, an offset or a time. If none is set, it is the beginning. */
+/**
+ * The start position in each partition: the end, an offset or a time. If none of these is set, reading starts at the
+ * beginning.
+ */
 public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant> time) {
 
     public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());

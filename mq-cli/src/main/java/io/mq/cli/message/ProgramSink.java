@@ -28,15 +28,21 @@ public final class ProgramSink implements Sink {
     /** The exit statuses for a command that the shell cannot execute or find. Every message would fail the same way. */
     private static final Set<Integer> NOT_RUN = Set.of(126, 127);
 
-    /** The exit status after SIGPIPE. The command shares our standard output, so our reader has exited. */
+    /**
+     * The exit status after SIGPIPE. The command shares mq's standard output, so this status means that the program
+     * reading mq's output has exited.
+     */
     private static final int BROKEN_PIPE = 141;
 
-    /** Longer values are omitted, because Linux cannot start a program with an environment variable over 128 KiB. */
+    /**
+     * The longest value that is passed in an environment variable. Longer values are omitted, because Linux cannot
+     * start a program with a variable over 128 KiB.
+     */
     private static final int VARIABLE_CHARS_MAX = 32 << 10;
 
     /**
-     * How long to wait for a stop signal after the command fails. Ctrl-C also kills the command, and its exit may be
-     * noticed before the signal.
+     * How long to wait for a stop signal after the command fails. Ctrl-C reaches both mq and the command, and mq may
+     * notice the command's exit before it notices the signal.
      */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(200);
 

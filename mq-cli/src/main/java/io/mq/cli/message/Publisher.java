@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 /** Publishes messages over a gRPC stream. If publishing ends early, it reports which input lines were stored. */
 public final class Publisher {
 
-    /** Long enough to outlast a leader change, and short enough for an interactive user. */
+    /**
+     * How long to keep trying to publish a message. This outlasts a leader change, but is short enough for an
+     * interactive user.
+     */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
 
     /** How long to wait after Ctrl-C for in-flight messages to be acknowledged. */

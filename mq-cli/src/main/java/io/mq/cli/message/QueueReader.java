@@ -24,11 +24,12 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class QueueReader {
 
-    /** The interval between checks for whether to stop, including queries to the node for remaining messages. */
+    /** How often the reader checks whether it should stop. A check may query the node for remaining messages. */
     private static final Duration CHECK = Duration.ofMillis(200);
 
     /**
-     * An effectively unlimited timeout for messages in progress. After a stop request, the sink enforces its own limit.
+     * How long to wait for the messages that the sink is still processing. This is effectively unlimited, because the
+     * sink enforces its own time limit after a stop request.
      */
     private static final Duration WORK_MAX = Duration.ofDays(366);
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Replaces server error messages that refer to RPCs or REST routes with messages that refer to CLI commands. The choice
- * depends only on the error's reason and metadata, because the server's wording may change between versions.
+ * Rewords server errors for CLI users, so that they mention CLI commands instead of RPCs or REST routes. An error is
+ * recognized only by its reason and metadata, because the server's wording may change between versions.
  */
 final class ErrorMessages {
 
@@ -17,7 +17,7 @@ final class ErrorMessages {
     /**
      * Returns the CLI's message for an error, or empty if the server's message should be shown.
      *
-     * @param existingNames returns the names of a kind ("topic" or "group"), for spelling suggestions
+     * @param existingNames takes "topic" or "group" and returns the existing names, for spelling suggestions
      */
     static Optional<String> forReason(String reason, Json metadata, Function<String, List<String>> existingNames) {
         Optional<String> topic = metadata.find("topic");
@@ -49,7 +49,10 @@ final class ErrorMessages {
                 + "; change them with 'mq topic alter %s'".formatted(topic);
     }
 
-    /** The server uses one reason for both kinds of group, and the metadata does not say which kind it found. */
+    /**
+     * The server reports the same error reason for an unexpected log group and an unexpected queue group. The metadata
+     * does not tell the two apart either.
+     */
     private static String wrongKind(String group) {
         return "group '%s' is the wrong kind (log or queue) for this command; use another group,".formatted(group)
                 + " or convert a log group without members permanently with 'mq group alter %s --queue'"

@@ -16,8 +16,8 @@ public final class Grpc {
     private Grpc() {}
 
     /**
-     * Returns the error message for display, without the leading error codes and without further lines, which may
-     * contain the dump of a non-gRPC response.
+     * Returns the first line of the error message, without the leading error codes. Later lines are omitted, because
+     * they may contain the dump of a non-gRPC response.
      */
     public static String errorMessage(Throwable failure) {
         String text = failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");

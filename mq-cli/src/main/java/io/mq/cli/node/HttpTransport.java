@@ -32,8 +32,8 @@ final class HttpTransport {
     private static final int CONNECT_MILLIS_MAX = 5000;
 
     /**
-     * Larger bodies are sent with {@code Expect: 100-continue}. Otherwise a node that rejects the body unread would
-     * close the connection, and its error response would be lost.
+     * Request bodies above this size are sent with {@code Expect: 100-continue}. A node that rejects a request without
+     * reading the body closes the connection. If the client were still sending, it would miss the error response.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 64 << 10;
 

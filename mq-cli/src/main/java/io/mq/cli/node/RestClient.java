@@ -20,8 +20,8 @@ public final class RestClient {
     private static final String JSON = "application/json";
 
     /**
-     * How often a GET is retried after status 429, for five seconds in total. The node has not processed such a
-     * request.
+     * How many times a GET is retried after status 429, which means that the node has not processed the request. The
+     * retries take five seconds in total.
      */
     private static final int BUSY_RETRIES_MAX = 10;
 

@@ -8,8 +8,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The options that select the node to connect to. Options override environment variables, which override the current
- * context.
+ * The options that select the node to connect to. Options take precedence, then environment variables, and then the
+ * current context (the saved connection settings).
  */
 public final class TargetOptions {
 
@@ -95,8 +95,8 @@ public final class TargetOptions {
     }
 
     /**
-     * Returns the context to use. An explicit address ({@code --server} or MQ_SERVER) disables contexts unless
-     * {@code --context} is given, so that a saved secret is not sent to another server.
+     * Returns the name of the saved context to use. If {@code --server} or MQ_SERVER gives an address, a context is
+     * used only when {@code --context} names it. This keeps a saved secret from being sent to another server.
      */
     private Optional<String> contextName() {
         if (context != null || server != null || shell.variable("MQ_SERVER").isPresent()) {

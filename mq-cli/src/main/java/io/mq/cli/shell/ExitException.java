@@ -54,7 +54,7 @@ public class ExitException extends RuntimeException {
         return new ExitException(BROKEN_PIPE, "");
     }
 
-    /** Returns a copy whose message also describes the state that the command leaves, such as "nothing was saved". */
+    /** Returns a copy whose message also describes the outcome of the failed command, such as "nothing was saved". */
     public ExitException withOutcome(String state) {
         return new ExitException(
                 status, (getMessage().isEmpty() ? "the output was closed" : getMessage()) + "; " + state);

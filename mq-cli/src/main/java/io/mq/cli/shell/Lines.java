@@ -16,8 +16,9 @@ public final class Lines {
     private static final int LINE_BYTES_MAX = 256 << 20;
 
     /**
-     * How long to wait for a stop signal at end of input. Ctrl-C also kills the upstream program in a pipe, possibly in
-     * mid-line, and the end of input may be noticed before the signal.
+     * How long to wait for a stop signal at end of input. Ctrl-C also kills the program that writes to the pipe,
+     * possibly in mid-line. mq may see the end of input before the signal, and must not mistake the partial line for a
+     * complete one.
      */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(100);
 

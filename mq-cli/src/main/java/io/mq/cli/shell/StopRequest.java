@@ -16,7 +16,10 @@ public final class StopRequest {
     private volatile boolean isWatched;
     private volatile String stopMessage = "stopped";
 
-    /** Declares that the command checks for stop requests and ends by itself, so the shutdown hook waits for it. */
+    /**
+     * Declares that the command checks for stop requests and ends by itself. The shutdown hook then waits for the
+     * command to end.
+     */
     public void watch() {
         isWatched = true;
     }

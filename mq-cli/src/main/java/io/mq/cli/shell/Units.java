@@ -69,7 +69,7 @@ public final class Units {
         return Duration.of(Long.parseLong(span.group(1)), unit);
     }
 
-    /** Parses a timestamp with a zone offset, or a duration such as "90m" that means that long ago. */
+    /** Parses a timestamp with a zone offset, or a relative time. For example, "90m" means 90 minutes ago. */
     public static Instant parseTime(String text) {
         if (SPAN.matcher(text).matches()) {
             Instant then = Instant.now().minus(parseSpan(text));

@@ -29,7 +29,10 @@ class ErrorMessagesTest extends WithRecordingNode {
 
     private volatile String problem = "";
 
-    /** Responds with the problem, if one is set. The name lookup for spelling suggestions always succeeds. */
+    /**
+     * Responds with the error that the test has set, if any. Requests that list names for spelling suggestions always
+     * succeed.
+     */
     @Override
     protected void respond(HttpExchange exchange) throws IOException {
         boolean succeeds =

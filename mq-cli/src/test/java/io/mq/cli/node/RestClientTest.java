@@ -91,7 +91,7 @@ class RestClientTest extends WithRecordingNode {
         assertThat(requests).isEmpty();
     }
 
-    /** Addresses the test's own server by an address that the CLI does not treat as loopback. */
+    /** Uses 0.0.0.0, which refers to the test's own server but which the CLI does not treat as loopback. */
     @Test
     void secretsAreNotSentToOtherMachinesInPlainText() {
         assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token")

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A chaos run on a single node. Each round starts the server, checks what it acknowledged earlier, applies load and
- * kills it.
+ * A chaos run on a single node. Each round starts the server, checks that all data acknowledged earlier is still there,
+ * applies load, and kills the server.
  */
 public final class ChaosRun {
 
@@ -34,10 +34,10 @@ public final class ChaosRun {
     /** On average, one in this many rounds kills the server during startup. */
     private static final int EARLY_KILL_ODDS = 10;
 
-    /** The startup time on a fast machine. */
+    /** The startup time on a fast machine. A kill during startup happens at a random moment within this time. */
     private static final int START_MILLIS = 6000;
 
-    /** All retained messages are checked at this interval, and at the end of the run. */
+    /** The number of rounds between checks of all retained messages. The run also ends with such a check. */
     private static final int FULL_CHECK_ROUNDS = 100;
 
     /** The server's log message for a checksum failure. */
@@ -126,7 +126,7 @@ public final class ChaosRun {
         }
     }
 
-    @SuppressWarnings("try") // Closing the connection early stops the clients, so that they can be joined.
+    @SuppressWarnings("try") // The connection is closed early, to end the client threads.
     private void runRound(int round) throws IOException, InterruptedException {
         long launched = System.nanoTime();
         try (ServerProcess server = ServerProcess.start(options);

@@ -45,18 +45,24 @@ import java.util.stream.Stream;
 /** A chaos run on a cluster under load. Each round injects a fault, repairs it, and checks all acknowledged data. */
 public final class ClusterRun {
 
-    /** How many of the serial producers measure gaps. They are connected to nodes that the fault does not hit. */
+    /**
+     * The number of producers that measure how long a fault interrupts publishing. They send one message at a time, to
+     * nodes that the fault does not hit.
+     */
     private static final int PROBES = 2;
 
     /**
-     * Slightly more than the 2 s that a node waits for a leader, so that a long deadline does not inflate the measured
-     * gap.
+     * The call deadline of the clients that measure interruptions. It is only slightly above the 2 s that a node waits
+     * for a leader. A longer deadline would delay the retry and inflate the measurement.
      */
     private static final Duration PROBE_DEADLINE = Duration.ofSeconds(3);
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
-    /** The number of messages that must be acknowledged and delivered before a fault. A random delay follows. */
+    /**
+     * The number of messages that must be acknowledged and delivered before the next fault. The fault is then injected
+     * after a random delay.
+     */
     private static final int SETTLED_MESSAGES = 10;
 
     private static final int SETTLE_MILLIS_MIN = 300;
@@ -68,16 +74,19 @@ public final class ClusterRun {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;
 
-    /** With this interval, a restarted node can catch up from the leader's Raft log about half of the time. */
+    /**
+     * With this checkpoint interval, about half of the restarted nodes can catch up from the leader's Raft log. The
+     * others need a snapshot.
+     */
     private static final String CHECKPOINT_INTERVAL = "15s";
 
     /**
-     * With this interval, a restarted node never needs a snapshot. On a busy CPU, version 0.2.0 may close its Raft log
-     * permanently while it fetches one.
+     * With this checkpoint interval, a restarted node never needs a snapshot. Upgrade runs avoid snapshots, because
+     * version 0.2.0 may close its Raft log permanently while it fetches a snapshot on a busy CPU.
      */
     private static final String UPGRADE_CHECKPOINT_INTERVAL = "10m";
 
-    /** All retained messages are checked at this interval, and at the end of the run. */
+    /** The number of rounds between checks of all retained messages. The run also ends with such a check. */
     private static final int FULL_CHECK_ROUNDS = 50;
 
     /** Messages that no node may log, whatever the fault. */
@@ -215,7 +224,7 @@ public final class ClusterRun {
         return Cluster.launch(options, network, nodes, features);
     }
 
-    /** Segments are small, so that faults hit their creation and deletion. */
+    /** Returns options with small segments, so that some faults hit while a segment is being created or deleted. */
     private ServerOptions options() {
         return ServerOptions.in(directory)
                 .with("mq.cluster.shards", Integer.toString(shards))
@@ -301,7 +310,7 @@ public final class ClusterRun {
         clients.start(workload.watcher(), healthy, PROBE_DEADLINE);
     }
 
-    /** Returns the clocks of all clients that measure gaps, with the consumer's clock last. */
+    /** Returns the clocks of all clients that measure gaps in their progress. The consumer's clock comes last. */
     private List<GapClock> clocks() {
         return Stream.concat(
                         probes().stream().map(Probe::gaps),
@@ -321,10 +330,12 @@ public final class ClusterRun {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /** Waits until all probes make progress, and returns the longest gaps since the fault. */
+    /**
+     * Waits until all measuring clients make progress again, and returns their longest interruptions since the fault.
+     */
     private Gaps.Gap awaitEndOfGap(Cluster cluster, Fault fault) throws InterruptedException, StuckException {
         List<GapClock> clocks = clocks();
-        // A gap may still be open: it ends with the next acknowledgement or message.
+        // A clock records a gap only when the gap ends, so wait for each client's next acknowledgement or message.
         List<Long> before = clocks.stream().map(GapClock::moves).toList();
         await(
                 cluster,
@@ -339,7 +350,10 @@ public final class ClusterRun {
         return new Gaps.Gap(producers, workload.watcher().gaps().longestMillis());
     }
 
-    /** Waits until each group that must keep up has received all messages acknowledged so far. */
+    /**
+     * Waits until the consumer groups have received all messages acknowledged so far. Only the groups that are required
+     * to keep up with the producers count.
+     */
     private void awaitDelivered(Cluster cluster) throws InterruptedException, StuckException {
         List<Long> ends = workload.acknowledgedEnds();
         for (GroupLedger group : workload.groups()) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Compares the segment files of replicas, whose batches must be byte-identical. */
+/** Compares the segment files of replicas. Each batch must be byte-identical on all replicas. */
 final class Divergence {
 
     private Divergence() {}
@@ -64,7 +64,10 @@ final class Divergence {
         return compared;
     }
 
-    /** Limits the replicas to their common offset range, because nodes delete segments independently. */
+    /**
+     * Returns only the batches in the offset range that all replicas have, because nodes delete old segments
+     * independently.
+     */
     private static List<NavigableMap<Long, Integer>> overlap(List<NavigableMap<Long, Integer>> replicas) {
         if (replicas.stream().anyMatch(NavigableMap::isEmpty)) {
             return List.of(new TreeMap<>());

@@ -20,7 +20,7 @@ final class Gaps {
      */
     record Gap(long producerMillis, long consumerMillis) {}
 
-    /** The gaps by kind of fault and by the victim's role. */
+    /** The gaps in client progress, by kind of fault and by the role of the affected node, such as leader. */
     private final Map<FaultKind, Map<String, List<Gap>>> gaps = new TreeMap<>();
 
     void add(Fault fault, Gap gap) {
@@ -55,7 +55,7 @@ final class Gaps {
                 .toList();
     }
 
-    /** Returns the producers' gaps by fault and role. */
+    /** Returns the gaps in the producers' progress as JSON, by kind of fault and by the role of the affected node. */
     String byFaultJson() {
         return gaps.entrySet().stream()
                 .map(each -> "\"%s\": %s"

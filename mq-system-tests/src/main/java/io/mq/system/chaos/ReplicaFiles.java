@@ -85,7 +85,10 @@ final class ReplicaFiles {
         }
     }
 
-    /** Adds the checksums of a segment's batches, and returns the offset after the last complete batch, or 0. */
+    /**
+     * Adds the checksums of a segment's batches to the map. Returns the offset after the last complete batch, or 0 if
+     * there is none.
+     */
     private static long scan(Path segment, NavigableMap<Long, Integer> batches) throws IOException {
         ByteBuffer bytes;
         try {

@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 /** Records the exit statuses of commands, and the options and subcommands in their help. */
 final class CommandPromises {
 
-    /** Matches an option, with {@code =} if it takes a value, or a subcommand that is followed by its description. */
+    /**
+     * Matches an option or a subcommand in help output. The match includes the {@code =} of an option that takes a
+     * value. A subcommand is recognized by the description that follows it.
+     */
     private static final Pattern NAMED = Pattern.compile("^ {2,}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
 
     private static final String CLI = "mq ";
@@ -19,7 +22,8 @@ final class CommandPromises {
     private CommandPromises() {}
 
     /**
-     * Runs each command with the server jar, or with the CLI jar of the same build if it begins with {@code mq}.
+     * Runs each command. Commands that begin with {@code mq} use the CLI jar, and the others use the server jar of the
+     * same build.
      *
      * @param jar the options that name the server jar
      * @param commands the arguments of each command, separated by spaces

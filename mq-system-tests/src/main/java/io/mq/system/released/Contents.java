@@ -78,7 +78,8 @@ final class Contents {
                             "created at " + instant(topic.getCreatedAt()),
                             "config " + config(topic.getConfig()),
                             "partitions " + topic.getPartitionsCount()));
-            // The scheduled message of such a topic is appended a year after the recording.
+            // Skip the "later-" topics, whose content changes: each has a scheduled message that becomes due a year
+            // after the release was recorded.
             if (!name.startsWith("later-")) {
                 topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
             }

@@ -27,7 +27,8 @@ final class PagePromises {
     /**
      * Reads the rows whose first cell begins with the prefix.
      *
-     * @param columns a label for each column; empty for ignored columns and for the first, which names the row
+     * @param columns a label for each column. The label is empty for a column to ignore, and for the first column,
+     *     which holds the row's name.
      */
     private static Promises table(Path page, String prefix, String... columns) throws IOException {
         Promises promises = new Promises();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Behavior that clients rely on, as lines grouped under headings. In a file, the lines are indented and the headings
- * are not.
+ * A text record of server behavior that clients rely on. Each line states one fact, and the lines are grouped under
+ * headings. In a file, the lines are indented and the headings are not.
  */
 public final class Promises {
 
@@ -71,7 +71,7 @@ public final class Promises {
         return broken;
     }
 
-    /** Returns the lines that begin with the same word, or all lines if none does. */
+    /** Returns the lines of {@code found} that begin with the same word as {@code line}, or all lines if none does. */
     private static List<String> alike(String line, List<String> found) {
         String word = line.split(" ")[0] + " ";
         List<String> alike =

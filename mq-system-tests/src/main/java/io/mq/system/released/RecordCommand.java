@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Records a release: stores every kind of data on the server in {@code mq.system.server-jar}, and saves that data and
- * the server's observable behavior. The script {@code released/record} runs this class.
+ * Records a release for later compatibility tests. This class runs the server jar named by {@code mq.system.server-jar}
+ * and stores every kind of data on it. It then saves that data and the server's observable behavior. The script
+ * {@code released/record} runs this class.
  */
 public final class RecordCommand {
 
@@ -24,7 +25,8 @@ public final class RecordCommand {
     private RecordCommand() {}
 
     /**
-     * Takes two arguments: the output directory, and a checkout of the release, in which temporary data may be left.
+     * Takes two arguments: the output directory and a checkout of the release. The run may leave temporary data in the
+     * checkout.
      */
     public static void main(String[] args) throws Exception {
         Path recorded = Path.of(args[0]);
@@ -72,7 +74,8 @@ public final class RecordCommand {
     }
 
     /**
-     * Restarts the first of three nodes between two writes, and then removes the others, so that its data opens alone.
+     * Writes data to a three-node cluster, restarts the first node, and writes more. Then removes the other two nodes
+     * from the cluster, so that tests can start the first node by itself from its archived data.
      */
     private static void storeInCluster(ServerOptions options, Path recorded) throws Exception {
         try (Cluster cluster = Cluster.launch(small(options), new LoopbackNetwork(), 3, Set.of())) {

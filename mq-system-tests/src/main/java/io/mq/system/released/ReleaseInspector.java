@@ -77,7 +77,7 @@ public final class ReleaseInspector {
         }
     }
 
-    /** Observes the single node's data after it has become the first node of a cluster. */
+    /** Starts the first node of a new cluster on data that a single node wrote, and observes that node. */
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
@@ -126,7 +126,10 @@ public final class ReleaseInspector {
         return options.with("mq.producers.expiration", "3650d");
     }
 
-    /** Disables authentication, because a cluster would need certificates, which expire. Users are still stored. */
+    /**
+     * Disables authentication. With authentication a cluster needs certificates, and recorded certificates would
+     * expire. The node still stores its users.
+     */
     static ServerOptions withoutSignIn(ServerOptions options) {
         return options.with("mq.access.sign-in", "off");
     }
@@ -159,8 +162,8 @@ public final class ReleaseInspector {
     }
 
     /**
-     * Polls the metrics, because a node omits the time lag from a scrape if sampling it takes too long. A timeout needs
-     * no failure here: the comparison with the recording reports the missing metric.
+     * Polls the metrics until they include the consumer time lag, which a node omits if sampling it takes too long. A
+     * timeout does not fail here, because the comparison with the recorded release reports the missing metric.
      */
     private static String metrics(ServerProcess server) throws IOException, InterruptedException {
         return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"))

@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Stored state as REST reports it: a line for each value. */
+/** Records the stored state that the REST API reports, as one line for each value. */
 final class RestValues {
 
-    /** Members that depend on the clock, on what has been read ahead, or on wording. */
+    /**
+     * Matches the JSON members that are not recorded. Their values depend on the clock, on how far the server has read
+     * ahead, or on the wording of a message.
+     */
     private static final Pattern NOT_STORED =
             Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems)|state");
 

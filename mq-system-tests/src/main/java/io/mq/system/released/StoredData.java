@@ -36,7 +36,10 @@ final class StoredData implements Closeable {
     /** Retention deletes the oldest segments of this topic in each run of the server. */
     private static final String TRIMMED = "trimmed";
 
-    /** The first producer writes before and after the restart, and the second only after it. */
+    /**
+     * The first producer publishes both before and after the server's restart. The second publishes only after the
+     * restart.
+     */
     static final List<RecordedProducer> PRODUCERS =
             List.of(new RecordedProducer(ORDERS, 1001), new RecordedProducer(ORDERS, 1002));
 

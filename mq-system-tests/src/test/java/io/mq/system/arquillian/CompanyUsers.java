@@ -6,7 +6,7 @@ import jakarta.security.enterprise.identitystore.CredentialValidationResult;
 import jakarta.security.enterprise.identitystore.IdentityStore;
 import java.util.Set;
 
-/** A custom identity store, as a company would add it to the EAR in a library. */
+/** A custom identity store, like one that a company would add to the EAR as a library. */
 @ApplicationScoped
 public class CompanyUsers implements IdentityStore {
 

@@ -27,7 +27,7 @@ import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests that run in the web application, beside the beans of mq, with the broker injected. */
+/** Tests that run inside the server's web application, where the broker can be injected. */
 @ExtendWith(ArquillianExtension.class)
 class InsideTheServerIT {
 

@@ -18,9 +18,7 @@ import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.descriptor.api.Descriptor;
 
-/**
- * Runs an archive in the real server, {@code mq-server.jar} as a process of its own: one server for each deployment.
- */
+/** An Arquillian container that runs each deployed archive in a separate {@code mq-server.jar} process. */
 public final class MqServerContainer implements DeployableContainer<MqServerContainer.Configuration> {
 
     private static final String TEST_RUNNER = "ArquillianServletRunnerEE9";

@@ -173,7 +173,7 @@ class SmokeIT {
 
     @Test
     void userOfAnIdentityStoreHasItsGroupsAsRoles() throws Exception {
-        // gRPC is tested first, because its threads have no container context.
+        // Test gRPC first. It is the harder case, because gRPC's threads have no Jakarta EE container context.
         Metadata carol = new Metadata();
         carol.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic("carol:right"));
         assertThat(AdminServiceGrpc.newBlockingStub(channel)

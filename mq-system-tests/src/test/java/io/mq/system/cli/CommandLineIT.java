@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the CLI against one real node, which encrypts its data and on which TLS and authentication are optional. */
+/**
+ * Tests the CLI against one real node. The node encrypts its data, and accepts clients with or without TLS and
+ * authentication.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CommandLineIT {
 
@@ -47,7 +50,10 @@ class CommandLineIT {
         node.close();
     }
 
-    /** JUnit runs this test before the nested classes, so the node is still empty, as the reference assumes. */
+    /**
+     * JUnit runs this test before the nested classes. The node is therefore still empty, as the examples in the CLI
+     * reference assume.
+     */
     @Test
     void examplesOfTheManualDoWhatItSays(@TempDir Path home) throws Exception {
         Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);

@@ -25,7 +25,7 @@ final class Examples {
     private static final Pattern REDIRECTED = Pattern.compile("mq (.*?)(?: ([<>]) ([\\w.]+))?");
     private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{16}\\b|\\b\\d+-\\d+\\.\\d+-\\d+\\b");
 
-    /** The page says that a single node refuses these. */
+    /** Matches the commands that need a cluster. The docs page says that a single node refuses them. */
     private static final Pattern FOR_CLUSTERS = Pattern.compile("mq cluster (drain|resume|transfer|remove) .*");
 
     private final TestShell mq;
@@ -45,7 +45,7 @@ final class Examples {
         for (MatchResult example : examples) {
             String line = ID.matcher(example.group(1)).replaceAll(id -> ids.get(id.group()));
             if (line.matches("mq \\S+ list.*")) {
-                // Lists show sampled statistics, which may lag.
+                // Retry, because list commands show sampled statistics, which may be out of date.
                 WithNode.patiently().untilAsserted(() -> check(line, example.group(2)));
             } else {
                 check(line, example.group(2));
@@ -67,7 +67,8 @@ final class Examples {
         if (shown.isEmpty()) {
             return;
         }
-        // The docs assume the default address, for which the CLI prints no MQ_SERVER notice.
+        // The docs show output for the default address. This test sets MQ_SERVER, so remove the notice that the CLI
+        // prints about it.
         String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
         assertThat(general(printed))
                 .as(line)

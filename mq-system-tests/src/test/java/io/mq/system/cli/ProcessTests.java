@@ -28,7 +28,10 @@ abstract class ProcessTests extends WithNode {
         super(url);
     }
 
-    /** A build in the background ignores SIGINT or SIGHUP, and its children would inherit that. */
+    /**
+     * Installs an mq script that restores default signal handling. A build that runs in the background ignores SIGINT
+     * or SIGHUP, and the CLI process would otherwise ignore them too.
+     */
     @BeforeEach
     void install() throws IOException {
         Files.writeString(file("mq"), """

@@ -99,7 +99,7 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Tabs towards a control, and returns whether it already had the focus. */
+    /** Moves the focus towards a control with the Tab key. Returns whether the control already had the focus. */
     private boolean approach(String control) {
         if (!(run("return probe.tabsTo(arguments[0])", control) instanceof Long tabs)) {
             return false;

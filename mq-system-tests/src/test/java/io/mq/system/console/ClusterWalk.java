@@ -12,7 +12,10 @@ public final class ClusterWalk {
 
     private ClusterWalk() {}
 
-    /** Drains and resumes a node in its own console. The cluster must have three nodes and allow anonymous access. */
+    /**
+     * Drains and resumes a node through the console that this node serves. The cluster must have three nodes and allow
+     * anonymous access.
+     */
     public static void drainAndResume(String url, String nodeId) throws IOException {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /**
- * Measures the load time of the console's first page, and its cost on a node with the production JVM options. It runs
- * only when selected by name; see docs/how-to/use-the-console.md.
+ * Measures how fast the console's first page loads, and how much load the console puts on a node with the production
+ * JVM options. This test runs only when selected by name; see docs/how-to/use-the-console.md.
  */
 class ConsoleFigures {
 
@@ -54,7 +54,7 @@ class ConsoleFigures {
         }
     }
 
-    /** Creates the topics and groups. Each group gets a lag in one topic. */
+    /** Creates the topics and groups. Each group has unread messages in one topic. */
     private static void fill(Api api) {
         inParallel(TOPICS, i -> api.createTopic("topic-" + i));
         inParallel(GROUPS, i -> {

@@ -229,7 +229,8 @@ class ConsoleIT {
     void tailThatIsCutShortLeadsToTheSearch() throws IOException {
         api.createTopic("haystack");
         api.publish("haystack", "old needle");
-        // Of the limits that end a request, the 2 MiB result size is the quickest to reach.
+        // Several limits can cut a request short. Exceed the 2 MiB limit on the result size, which is the quickest to
+        // reach.
         Map<String, String> headers = Map.of("hay", "x".repeat(2_200_000));
         api.call(
                 "POST",

@@ -99,7 +99,10 @@ public final class Cluster implements Closeable {
                 .withArguments(arguments.toArray(String[]::new));
     }
 
-    /** Records the class archive with a one-node cluster, which loads the classes that a larger one needs. */
+    /**
+     * Records the class data sharing archive by running a one-node cluster, which loads the classes that a larger
+     * cluster needs.
+     */
     private static ServerOptions recorded(ServerOptions options) throws IOException, InterruptedException {
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
         return ClassArchive.record(options.inDirectory(options.directory().resolve("classes"))

@@ -20,7 +20,10 @@ public final class NamespaceNetwork implements Network {
     /** The subnet's second and third octets are derived from the process id, so that parallel runs do not collide. */
     private static final int SECOND_NUMBER_FROM = 64;
 
-    /** The rate is below a loaded leader's traffic, so the queue is full most of the time. */
+    /**
+     * The traffic control (tc) settings of a slow link. A leader under load sends more than this rate, so the packet
+     * queue is full most of the time.
+     */
     private static final String SLOW = "tbf rate 4mbit burst 32kb latency 400ms";
 
     private final long pid = ProcessHandle.current().pid();
@@ -81,7 +84,7 @@ public final class NamespaceNetwork implements Network {
         return "mq-%d-n%d".formatted(pid, node + 1);
     }
 
-    /** Returns the name of the bridge's end of a node's veth pair. */
+    /** Returns the name of the virtual Ethernet (veth) interface that connects the bridge to a node. */
     private String veth(int node) {
         return "mqv%dn%d".formatted(pid, node + 1);
     }

@@ -29,7 +29,7 @@ public final class Node {
     private final NodeAddress address;
     private ServerOptions options;
 
-    /** The node's own file system; empty if it uses the machine's. */
+    /** The node's own file system, or empty if the node stores its data on the machine's file system. */
     private final Optional<SmallDisk> disk;
 
     /** The directory of the CAs that sign the node's certificates; empty if the node is not secured. */

@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 /** Finds the leader and the cluster coordinator in the nodes' logs. */
 final class RolesInLogs {
 
-    /** A replica's name is its node id, a dot and a number. Shard 0 holds the catalog. */
+    /**
+     * Matches the log line that names the leader of shard 0, which holds the catalog. The leader appears as its node
+     * id, a dot and a number.
+     */
     private static final Pattern LEADS = Pattern.compile("Shard 0, term (\\d+): (\\S+)\\.[^.\\s]+ leads");
 
     /** The first member of a JGroups view is the coordinator. */

@@ -1,6 +1,6 @@
 package io.mq.testkit.process;
 
-/** A shutdown hook that runs when the JVM exits, including on Ctrl-C, unless it is closed first. */
+/** A shutdown hook that runs when the JVM exits, including on Ctrl-C. Closing this object removes the hook. */
 public final class AtExit implements AutoCloseable {
 
     private final Thread hook;
@@ -9,7 +9,7 @@ public final class AtExit implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** Registers a task. It may run while other threads still use the resources that it cleans up. */
+    /** Registers a cleanup task. Other threads may still be using the resources when the task runs. */
     public static AtExit run(String name, Runnable what) {
         Thread hook = new Thread(what, name);
         Runtime.getRuntime().addShutdownHook(hook);

@@ -10,10 +10,10 @@ import java.time.Duration;
  */
 public final class ClassArchive {
 
-    /** The JVM writes the archive while it exits. */
+    /** How long to wait for the server to exit. The JVM writes the archive during its exit. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
-    /** From this many starts on, the archive saves more time than it takes to record. */
+    /** The smallest number of server starts for which the archive saves more time than recording it takes. */
     private static final int STARTS_MIN = 10;
 
     private ClassArchive() {}

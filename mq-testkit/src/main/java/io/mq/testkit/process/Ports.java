@@ -10,19 +10,22 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Chooses TCP ports for servers that start later. A server does not hold its port during startup or while it is down,
- * so the port is reserved by binding the UDP port with the same number. This also works across processes that use this
- * class.
+ * Chooses TCP ports for servers that start later. While a server is starting or down, its TCP port looks free and could
+ * be chosen again. This class therefore marks a port as reserved by binding the UDP port with the same number. Other
+ * processes that use this class see the reservation too.
  */
 public final class Ports {
 
-    /** Above the ports of the unit tests. */
+    /** The range starts above the ports that the unit tests use. */
     private static final int FIRST = 30_001;
 
-    /** Below the system's ephemeral ports. */
+    /** The range ends below the system's ephemeral ports. */
     private static final int LAST = 32_760;
 
-    /** Enough for all servers of a run, while leaving ports for other processes. Beyond it, the oldest is released. */
+    /**
+     * The most ports that this process reserves. This is enough for all servers of a run, and leaves ports for other
+     * processes. At the limit, the oldest reservation is released.
+     */
     private static final int RESERVATIONS_MAX = 256;
 
     private static final int ATTEMPTS_MAX = 10_000;

@@ -41,7 +41,7 @@ public final class SecuredDirectory {
             throw new IOException("`mq secure` failed:%n%s".formatted(Files.readString(errors)));
         }
         JsonObject made = JsonParser.parseString(printed).getAsJsonObject();
-        // The copy is outside the data directory, which a fault may delete.
+        // Copy the CA certificate out of the data directory, because an injected fault may delete that directory.
         Path ca = server.directory().resolve("ca.pem");
         Files.copy(Path.of(made.get("ca").getAsString()), ca, StandardCopyOption.REPLACE_EXISTING);
         Optional<Path> authorities = Optional.of(ca);

@@ -39,12 +39,12 @@ public record ServerOptions(
     /** These options cut the CPU time of startup to a third. Most tests do not depend on throughput or memory use. */
     private static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
-            // Most methods of a boot run too few times to repay their compilation.
+            // Compile methods later than usual. Most startup code runs too rarely for compilation to pay off.
             "-XX:Tier3InvocationThreshold=800",
             "-XX:Tier3MinInvocationThreshold=400",
             "-XX:Tier3CompileThreshold=4000",
             "-XX:Tier3BackEdgeThreshold=10000",
-            // A boot defines far more symbols than the default table is made for.
+            // Enlarge the JVM's symbol table, because startup defines far more symbols than the default size suits.
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:SymbolTableSize=1048576",
             "-XX:InitialHeapSize=192m",
@@ -71,7 +71,10 @@ public record ServerOptions(
         return new ServerOptions(jar, directory, settings, arguments, shipped(), launcher);
     }
 
-    /** Adds the small heap, unless custom options such as MQ_JAVA_OPTS have replaced the options file. */
+    /**
+     * Adds the small heap settings if the options end with the default JVM options file. Custom options, such as
+     * MQ_JAVA_OPTS, replace that file and are left unchanged.
+     */
     private static Stream<String> onSmallHeap(List<String> options) {
         boolean hasFile = options.get(options.size() - 1).startsWith("@");
         return Stream.concat(options.stream(), hasFile ? SMALL_HEAP.stream() : Stream.empty());

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 /** A running {@code mq-server.jar}. Its standard error is appended to {@code server.err} in its working directory. */
 public final class ServerProcess implements Closeable {
 
-    /** Several servers that boot at once on two cores take half a minute each, and longer beside other work. */
+    /**
+     * The startup timeout. Servers that start together on two cores take half a minute each, and longer on a busy
+     * machine.
+     */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private static final String READY = " is ready after ";

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks the processes and large data directories that a benchmark must clean up. They are closed in reverse order of
- * creation, after each broker's run or by a shutdown hook if the benchmark is interrupted.
+ * Tracks the processes and large data directories that a benchmark must clean up. They are closed after each broker's
+ * run, in reverse order of creation. If the benchmark is interrupted, a shutdown hook closes them.
  */
 public final class CleanupStack implements Closeable {
 

@@ -38,7 +38,8 @@ public interface Peer {
      * Starts the broker and waits until all its nodes accept requests.
      *
      * @param directory an existing empty directory for the broker's files
-     * @param cleanup the cleanup registry, to which each process must be added before waiting for it
+     * @param cleanup the cleanup registry; the implementation must register each process before it waits for that
+     *     process
      * @throws IOException if the broker exits during startup; the message includes its output
      */
     RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException;

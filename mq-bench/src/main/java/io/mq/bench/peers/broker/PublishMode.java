@@ -6,8 +6,8 @@ public enum PublishMode {
     BATCHED,
 
     /**
-     * For queue workloads. If the broker delivers only whole batches to workers, each batch holds about
-     * {@link QueueClient#PREFETCH} messages of 100 B.
+     * The mode for queue workloads. Some brokers deliver only whole batches to workers. For those brokers, each batch
+     * holds about {@link QueueClient#PREFETCH} messages of 100 B.
      */
     JOBS,
     /** Sends each message separately, with at most {@link #SINGLES_IN_FLIGHT} unacknowledged. */

@@ -63,7 +63,7 @@ record ResultLine(
                 return json.getAsJsonObject();
             }
         } catch (JsonSyntaxException e) {
-            // Reported below with the same message as JSON that is not an object.
+            // The code below reports this error with the same message as for JSON that is not an object.
         }
         throw new JsonParseException("expected a JSON object");
     }
@@ -100,7 +100,7 @@ record ResultLine(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Reported below with the same message as a number that is out of range.
+            // The code below reports this error with the same message as for a number that is out of range.
         }
         throw new JsonParseException("'value' is %s and should be a number above 0".formatted(json.get("value")));
     }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A Kafka process that acts as both broker and controller. Its jars are in a separate directory and are loaded only by
- * these processes.
+ * A Kafka process that acts as both broker and controller. The Kafka broker's jars are in a separate directory, and
+ * only Kafka processes load them.
  *
  * @param id the node ID, starting at 1
  * @param directory the directory for the node's configuration and data

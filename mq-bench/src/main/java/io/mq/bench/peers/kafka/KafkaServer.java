@@ -38,7 +38,8 @@ final class KafkaServer {
         // Kafka's maximum. With the default of 2000, four workers would hold all of a partition's record locks.
         settings.put("group.share.partition.max.record.locks", "10000");
         settings.put("group.share.max.partition.max.record.locks", "10000");
-        // Workers get their assignments through heartbeats, and all must be active when the measurement starts.
+        // Workers get their assignments through heartbeats. A short interval ensures that all workers are active when
+        // the measurement starts.
         settings.put("group.share.heartbeat.interval.ms", "1000");
         settings.put("group.share.min.heartbeat.interval.ms", "1000");
         if (usesFsync) {
@@ -74,8 +75,8 @@ final class KafkaServer {
     }
 
     /**
-     * Waits until all nodes have joined the cluster. Nodes accept connections before they are registered with the
-     * controllers and can be assigned replicas.
+     * Waits until all nodes have joined the cluster. An open port does not prove that: a node accepts connections
+     * early, but can host replicas only after it has registered with the controllers.
      */
     private static void awaitAll(List<String> addresses) throws IOException {
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();

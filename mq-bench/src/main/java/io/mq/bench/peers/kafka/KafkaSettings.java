@@ -13,7 +13,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** The non-default settings of Kafka's clients, with the source of each recommendation. */
 final class KafkaSettings {
 
-    /** Consumers need no tuning, because with a backlog every fetch already has the default maximum size. */
+    /**
+     * The consumer settings need no tuning. The consumer reads a backlog, so every fetch already returns the default
+     * maximum size.
+     */
     static final Map<String, String> CONSUMER = Map.of("enable.auto.commit", "false");
 
     /** Share consumer settings that make workers acknowledge each message individually. */

@@ -25,7 +25,8 @@ final class QueueWorkers implements Closeable {
                 .prefetch(QueueClient.PREFETCH)
                 .settlementListener((message, state, failure) -> confirmed.answered(failure))
                 .build();
-        // Hold back processing until all workers have started, or the first ones would drain the backlog alone.
+        // Hold back processing until all workers have started. Otherwise the first workers would drain the backlog
+        // alone.
         CountDownLatch allThere = new CountDownLatch(1);
         for (MqClient client : clients) {
             QueueWorker worker = client.worker(config, message -> {

@@ -19,8 +19,8 @@ final class AckLoad implements Load {
     private static final long SAMPLE_MILLIS = 10;
 
     /**
-     * The number of messages excluded at the start and end of each pass, while workers are joining or running out of
-     * work.
+     * The number of messages that are not measured at the start and at the end of each pass over the backlog. At those
+     * times, workers are still joining or are running out of work.
      */
     private static final long EDGE_MESSAGES = 50_000;
 

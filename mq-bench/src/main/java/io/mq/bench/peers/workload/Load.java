@@ -8,7 +8,9 @@ import java.util.List;
 /** Generates load on a broker and measures the result. */
 interface Load {
 
-    /** The timeout for every wait. It exceeds any stall of a slow disk, so reaching it means a failure. */
+    /**
+     * The timeout for every wait. It is longer than any stall of a slow disk, so a timeout indicates a real failure.
+     */
     Duration PATIENCE = Duration.ofMinutes(2);
 
     Measure measure();

@@ -21,8 +21,8 @@ final class QueueEndToEndLoad extends EndToEndLoad {
     }
 
     /**
-     * Starts the worker and waits until it has acknowledged a probe message, because joining a group may take longer
-     * than the warm-up.
+     * Starts the worker, publishes a probe message, and waits until the worker has acknowledged it. Without this wait,
+     * the worker might still be joining its group when the warm-up ends.
      */
     @Override
     Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)

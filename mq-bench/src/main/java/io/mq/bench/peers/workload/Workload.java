@@ -74,8 +74,8 @@ public enum Workload {
     }
 
     /**
-     * Runs this workload and returns the statistics defined by {@link #measure}. It can run only once per broker,
-     * because it creates its topic.
+     * Runs this workload and returns the statistics defined by {@link #measure}. A workload creates its own topic, so
+     * it can run only once per broker.
      */
     public List<Double> run(BrokerClient client, MeasurementBudget budget) throws IOException, InterruptedException {
         client.createTopic(label);

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
  */
 public record Fault(FaultKind kind, List<Node> victims, String role, Step inject, Duration duration, Step repair) {
 
-    /** Three nodes that start at once take a minute, and several times as long on a busy machine. */
+    /**
+     * How long to wait for nodes to become ready. Three nodes that start at once take a minute, and several times as
+     * long on a busy machine.
+     */
     public static final Duration READY_LIMIT = Duration.ofMinutes(8);
 
     /** An action on nodes or on the network. */

@@ -15,18 +15,24 @@ import java.util.Random;
 /** Chooses the next fault and its victims at random. */
 public final class FaultGenerator {
 
-    /** Longer than an election, and longer than it takes to remove an unresponsive node from the membership view. */
+    /**
+     * How long a node is suspended. This is long enough for the other nodes to elect a leader and to remove the node
+     * from the membership view.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(6);
 
     /** The longest time until a killed node is started again. */
     private static final int DOWN_MILLIS_MAX = 4000;
 
-    /** Network faults last both shorter and longer than the failure detection timeout of 4 s. */
+    /**
+     * The duration of network faults varies, so that some end before the failure detection timeout of 4 s and others
+     * end after it.
+     */
     private static final int CUT_MILLIS_MIN = 1500;
 
     private static final int CUT_MILLIS_MAX = 9000;
 
-    /** A node takes a last checkpoint when it stops. */
+    /** How long to wait for a graceful stop, which includes writing a final checkpoint. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private final Cluster cluster;
@@ -34,7 +40,10 @@ public final class FaultGenerator {
     private final List<FaultKind> kinds;
     private final Random random;
 
-    /** The kinds that remain in the current cycle. Cycling makes all kinds equally frequent. */
+    /**
+     * The kinds of fault that have not been used in the current cycle. Each cycle uses every kind once, so all kinds
+     * are equally frequent.
+     */
     private final List<FaultKind> left = new ArrayList<>();
 
     public FaultGenerator(Cluster cluster, List<FaultKind> kinds, Random random) {
@@ -116,7 +125,10 @@ public final class FaultGenerator {
         cluster.awaitReady(Fault.READY_LIMIT);
     }
 
-    /** Stops a node and ignores its exit status. A node whose shutdown times out halts, which is just another fault. */
+    /**
+     * Stops a node and ignores its exit status. If the shutdown times out, the node halts abruptly, and the cluster
+     * must tolerate that like any other fault.
+     */
     static void stop(Node victim) throws StuckException, InterruptedException {
         var unused = victim.stop(STOP_TIMEOUT);
     }
@@ -135,8 +147,9 @@ public final class FaultGenerator {
     }
 
     /**
-     * Fills the disk, and then repairs the node as an operator must. A node whose Raft log has failed does not recover
-     * by itself and may have lost its vote, so it restarts with an empty data directory.
+     * Returns a fault that fills a node's disk. After a failed write to its Raft log, a node does not recover by itself
+     * and may have forgotten how it voted. The repair therefore restarts the node with an empty data directory, as an
+     * operator must.
      */
     private Fault fullDisk(Node victim, Optional<Node> leader) {
         return fault(
@@ -167,8 +180,8 @@ public final class FaultGenerator {
         List<Node> unreached = random.nextBoolean() ? others : others.subList(0, 1);
         List<Node> victims = new ArrayList<>(List.of(victim));
         if (unreached.size() < others.size()) {
-            // The victim may remain leader. Clients of the node that it cannot reach are then cut off from the leader
-            // too.
+            // The victim may remain leader. The node that the victim cannot reach is then unable to serve clients, so
+            // that node counts as a victim too.
             victims.addAll(unreached);
         }
         return fault(

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /** Upgrades a cluster node by node, temporarily downgrades one node, and finishes the upgrade. */
 public final class Upgrade {
 
-    /** The message of an old version that finds newer data, or newer commands in the Raft log. */
+    /** Matches the error that an old version logs when it finds data or Raft commands from a newer version. */
     private static final Pattern REFUSAL =
             Pattern.compile("start the newer mq that wrote it|is unknown to this version of mq");
 
@@ -64,7 +64,10 @@ public final class Upgrade {
         cluster.start(node);
     }
 
-    /** Retries on 503, which the restarted node returns while leadership is being transferred to it. */
+    /**
+     * Raises the cluster's feature level. Retries on status 503, which the restarted node returns while it is taking
+     * over leadership.
+     */
     private void raiseLevel(Node node) throws IOException, InterruptedException, StuckException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/api/v1/cluster/upgrade"))
                 .POST(BodyPublishers.noBody())

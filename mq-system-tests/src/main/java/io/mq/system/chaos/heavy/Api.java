@@ -38,12 +38,18 @@ import java.util.function.Supplier;
 /** A gRPC and REST client for one node, with its own gRPC connection. Thread-safe. */
 final class Api implements Closeable {
 
-    /** Limits calls outside a round. Calls within a round are cancelled when the round ends. */
+    /**
+     * The deadline of a call. It matters only between rounds, because the end of a round cancels that round's calls
+     * earlier.
+     */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Gson JSON = new Gson();
 
-    /** The client is shared because Java 17 cannot close it. It opens a connection for each concurrent request. */
+    /**
+     * All instances share one HTTP client, because an HttpClient cannot be closed in Java 17. The client opens a
+     * connection for each concurrent request.
+     */
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -125,7 +131,10 @@ final class Api implements Closeable {
         return JSON.fromJson(send(json(method, path, body), true), JsonObject.class);
     }
 
-    /** Like {@link #rest}, but reads the response without keeping it: many large ones would not fit this heap. */
+    /**
+     * Like {@link #rest}, but discards the response while reading it. Many large responses would not fit in this
+     * process's heap.
+     */
     void restAndDiscard(String method, String path, Map<String, ?> body) {
         send(json(method, path, body), false);
     }

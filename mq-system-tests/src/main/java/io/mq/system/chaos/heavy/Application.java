@@ -15,7 +15,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One run of an {@link Operation}, with its connection, its promises and its cleanup tasks. Thread-safe. */
+/**
+ * A simulated application that runs one {@link Operation}. It holds a connection, the acknowledged results to check
+ * after the restart, and cleanup tasks. Thread-safe.
+ */
 final class Application {
 
     private final String name;
@@ -27,7 +30,10 @@ final class Application {
     private final Queue<Promise> promises = new ConcurrentLinkedQueue<>();
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
-    /** Creates an application. Its name must be unique in the run, and prefixes its topics, groups and users. */
+    /**
+     * Creates an application. The name must be unique in the run, because it is the prefix of the application's topic,
+     * group and user names.
+     */
     Application(String name, Round round, Node node) {
         this.name = name;
         this.round = round;
@@ -86,12 +92,12 @@ final class Application {
         running.forEach(CompletableFuture::join);
     }
 
-    /** Creates a topic without retention, whose acknowledged messages are checked after the restart. */
+    /** Creates a topic that retains all messages. Its acknowledged messages are checked after the restart. */
     Topic createTopic(String suffix, int partitions) {
         return createTopic(suffix, partitions, TopicConfig.getDefaultInstance());
     }
 
-    /** Creates a topic. Its messages are checked automatically only if it has no retention. */
+    /** Creates a topic. Its messages are checked after the restart only if the topic has no retention limit. */
     Topic createTopic(String suffix, int partitions, TopicConfig config) {
         Topic topic = new Topic(this, name + suffix, partitions);
         deleteLater(api -> deleteTopic(api, topic.name()));

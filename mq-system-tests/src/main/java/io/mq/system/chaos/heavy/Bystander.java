@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A light application with its own topics and connections. It sends one small message at a time and measures the
- * latency from the first publish attempt to delivery, so refusals count as delay.
+ * A lightly loaded client that measures how the heavy load delays other clients. It has its own topics and connections,
+ * and sends one small message at a time. Latency runs from the first publish attempt to delivery, so refused attempts
+ * add to it.
  */
 abstract class Bystander {
 
@@ -46,7 +47,9 @@ abstract class Bystander {
     /** Acknowledges the delivered messages, if the API requires it. */
     void acknowledge() {}
 
-    /** Creates the topic and sends a first message, which is slow after a start and does not count. */
+    /**
+     * Creates the topic and sends a first message. That message is not measured, because a newly started node is slow.
+     */
     void warmUp() {
         persist(() -> api.rest("POST", "topics", Map.of("name", topic)));
         sendOne();

@@ -34,10 +34,13 @@ final class CatalogOperations {
     private static final int METADATA_CHARS_MAX = 4096;
     private static final int ROLE_CHARS_MAX = 200;
 
-    /** A term has 18 characters, and a filter may have 4,096. */
+    /** The most terms that fit in a filter. Each term has 18 characters, and a filter may have 4,096 characters. */
     private static final int FILTER_TERMS_MAX = 220;
 
-    /** This is below the limit of 1,000 calls per connection, because each stream needs a client thread. */
+    /**
+     * The most streams that one operation opens. The server allows 1,000 calls per connection, but each stream also
+     * needs a client thread.
+     */
     private static final int STREAMS_MAX = 500;
 
     private CatalogOperations() {}
@@ -114,7 +117,10 @@ final class CatalogOperations {
                 "group %s has %d of its %d commits".formatted(group, kept, metadataHashes.size()));
     }
 
-    /** Creates state for every group in every partition. One call per group reaches the product of two limits. */
+    /**
+     * Creates many groups on a topic with many partitions. The server keeps state for every group in every partition,
+     * so few calls create a lot of state.
+     */
     static void wideGroups(Application app, RandomChoices choices) {
         Topic topic = app.createTopic("", choices.upTo(TOPIC_PARTITIONS_MAX));
         int groups = choices.upTo(GROUPS_MAX);
@@ -199,7 +205,7 @@ final class CatalogOperations {
                     !found.entrySet().containsAll(roleHashes.entrySet()),
                     "a user of %s is missing or has different roles".formatted(app.name()));
         });
-        // Each user has its own thread, so that one refusal does not skip other users.
+        // A thread skips its remaining tasks after a refused call, so create each user on a separate thread.
         app.inParallel(users, users, choices, (i, own) -> {
             String user = app.name() + "-" + i;
             Set<String> roles = IntStream.range(0, own.upTo(rolesMax))

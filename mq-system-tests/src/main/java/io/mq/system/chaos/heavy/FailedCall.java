@@ -19,7 +19,8 @@ final class FailedCall extends RuntimeException {
         /** The call exceeded a limit that the response names. */
         LIMIT,
         /**
-         * There was no response, or the outcome is unknown. The bystander and the process check detect real outages.
+         * There was no response, or the outcome is unknown. This is acceptable, because real outages are detected
+         * separately, by measuring latency and by checking the server processes.
          */
         UNANSWERED,
         /** The response is never acceptable for a legal request. */
@@ -47,7 +48,8 @@ final class FailedCall extends RuntimeException {
     }
 
     static FailedCall of(StatusRuntimeException e) {
-        // A status with a cause was made by the client's own transport, such as INTERNAL for a connection that broke.
+        // If the status has a cause, it comes from the client's transport and not from the server. An example is
+        // INTERNAL for a broken connection.
         Kind kind = switch (e.getStatus().getCode()) {
             case RESOURCE_EXHAUSTED -> Kind.LIMIT;
             case INVALID_ARGUMENT -> ofInvalid(e.getMessage());

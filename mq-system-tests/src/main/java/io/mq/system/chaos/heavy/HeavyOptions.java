@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 /** The options of {@code mq chaos} that belong to {@code --heavy}. */
 public final class HeavyOptions {
 
-    /** Below the deadline of a call, so that only the kill ends the calls of a round. */
+    /**
+     * The longest load phase of a round. It is shorter than the call deadline, so no call times out before the node is
+     * killed.
+     */
     private static final int LOAD_SECONDS_MAX = 100;
 
     @Option(

@@ -5,7 +5,7 @@ import com.google.gson.GsonBuilder;
 import java.util.List;
 
 /**
- * The result of a heavy run, which ends after the first round with a finding.
+ * The result of {@code mq chaos --heavy}. The run ends after the first round that finds a defect.
  *
  * @param rounds the number of rounds, including a failed one
  * @param operations the operations of the last round, with their sizes

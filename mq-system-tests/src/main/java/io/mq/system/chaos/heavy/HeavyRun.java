@@ -37,7 +37,10 @@ public final class HeavyRun {
     /** Long enough for several nodes to start on two busy cores. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-    /** After a restart, replicas may lag and due messages may not have been appended yet. */
+    /**
+     * How long to repeat the checks after a restart. Replicas may still lag, and scheduled messages that are due may
+     * not have been appended yet.
+     */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
     private final HeavyOptions options;
@@ -46,11 +49,15 @@ public final class HeavyRun {
     private final Map<String, String> settings;
     private final PrintStream progress;
 
-    /** The applications of the previous round. Their data is kept through one more round and its kill. */
+    /**
+     * The applications of the previous round. Their data is kept for one more round, so that it must survive a second
+     * kill.
+     */
     private List<Application> previous = List.of();
 
     /**
-     * The cleanup tasks of older applications. They are part of the load, and resume in the next round after a kill.
+     * The calls that delete the data of earlier rounds. They run as part of the load. Those that remain when the node
+     * is killed run in the next round.
      */
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
@@ -66,7 +73,7 @@ public final class HeavyRun {
         this.progress = progress;
     }
 
-    /** Runs the rounds, and stops after the first one with a finding. */
+    /** Runs the rounds, and stops after the first round that finds a defect. */
     public HeavyReport run(int rounds, long seed) throws IOException, InterruptedException {
         List<Operation> operations = possibleOperations();
         Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -114,7 +121,8 @@ public final class HeavyRun {
                 .withJvm("-Xmx256m")
                 .withJvm("-XX:+CrashOnOutOfMemoryError")
                 .withJvm("-Xlog:gc:file=" + directory.resolve("gc-%p.log") + ":utctime")
-                // The nodes share the CPUs. Only GC keeps its priority, or the other nodes would lengthen each pause.
+                // Lower the priority of the application and compiler threads, but not of GC threads. The nodes share
+                // the CPUs, so busy nodes would otherwise lengthen another node's GC pauses.
                 .withJvm("-XX:ThreadPriorityPolicy=1")
                 .withJvm("-XX:JavaPriority5_To_OSPriority=10")
                 .withJvm("-XX:CompilerThreadPriority=10")
@@ -233,8 +241,8 @@ public final class HeavyRun {
     }
 
     /**
-     * Also searches the logs, because a node is still alive while it writes a crash report, and may survive running out
-     * of direct memory.
+     * Reports nodes that have died or run out of memory. Checking the process is not enough, so this also searches the
+     * logs. A node is still alive while it writes a crash report, and it may survive running out of direct memory.
      */
     private static void reportDeaths(Round round) {
         for (Node node : round.nodes()) {

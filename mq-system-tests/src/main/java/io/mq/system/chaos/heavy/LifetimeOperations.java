@@ -80,7 +80,8 @@ final class LifetimeOperations {
 
     /** Publishes batches in which all messages but the last expire before the restart completes. */
     static void expiringMessages(Application app, RandomChoices choices) {
-        // The ledger cannot check this topic: a fetch cuts expired messages out of their batches.
+        // A fetch removes expired messages from their batches, so the batches would differ from those published.
+        // Setting a retention size exempts the topic from that comparison.
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
         int count = 1 + choices.upTo(10_000);
@@ -146,7 +147,7 @@ final class LifetimeOperations {
         });
     }
 
-    /** Parks a message, which retention must copy before it can delete the segment. */
+    /** Parks a message in a queue group. Retention must then copy the message before deleting its segment. */
     private static void parkOneMessage(Topic topic, RandomChoices choices) {
         Application app = topic.owner();
         String group = QueueOperations.createQueueGroup(app, "");

@@ -9,12 +9,15 @@ import java.util.List;
 final class MemoryShares {
 
     /**
-     * A share admits one request beyond its limit and corrects estimates later, so it may overshoot by two maximum-size
-     * messages.
+     * How far a memory share may exceed its limit: two messages of the maximum size. A share admits one request beyond
+     * its limit, and it admits requests by estimated sizes that are corrected later.
      */
     private static final long OVERSHOOT_BYTES_MAX = 2L * Topic.MESSAGE_BYTES_MAX;
 
-    /** A body that exceeds its share is admitted alone, and is charged for the four copies that REST makes of it. */
+    /**
+     * The memory charged for the largest HTTP request body, of which the REST API makes four copies. Such a body may
+     * exceed the limit of its memory share, and is then admitted only by itself.
+     */
     private static final long LARGEST_BODY_BYTES = 4L * Topic.MESSAGE_BYTES_MAX;
 
     private MemoryShares() {}
@@ -39,7 +42,8 @@ final class MemoryShares {
 
     private static long reserved(String share, long limit) {
         if (share.equals("queue-state")) {
-            // The budget reserves an extra 50% for queues, with which paused partitions make slow progress.
+            // The memory budget reserves 50% above this share's limit. Paused queue partitions use the reserve to make
+            // slow progress.
             return limit + limit / 2;
         }
         return share.startsWith("http-") ? Math.max(limit, LARGEST_BODY_BYTES) : limit;

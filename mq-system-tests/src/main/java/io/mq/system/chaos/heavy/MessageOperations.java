@@ -9,10 +9,13 @@ import io.mq.proto.RecordBatch;
 import io.mq.proto.TopicConfig;
 import java.util.List;
 
-/** Operations that publish messages of an extreme shape, and then read them in every way. */
+/** Operations that publish messages with extreme sizes or counts, and then read them through every API. */
 final class MessageOperations {
 
-    /** The most that one operation publishes. This is half of the heap, but still fits in a round of a few seconds. */
+    /**
+     * The most bytes that one operation publishes. This is half of the node's heap, but can still be published in a
+     * round of a few seconds.
+     */
     private static final int VOLUME_BYTES_MAX = 128 << 20;
 
     private static final int MESSAGES_MAX = 2000;
@@ -24,7 +27,7 @@ final class MessageOperations {
     private static final int HEADER_BYTES_MAX = 64 << 10;
     private static final int KEY_BYTES_MAX = 64 << 10;
 
-    /** Tags and lengths of a record with a payload of less than 126 bytes. */
+    /** The size of the protobuf tags and length fields in a record whose payload is below 126 bytes. */
     private static final int TINY_RECORD_OVERHEAD_BYTES = 4;
 
     private MessageOperations() {}

@@ -2,7 +2,10 @@ package io.mq.system.chaos.heavy;
 
 import java.util.Optional;
 
-/** Something that the server has acknowledged, and so must still hold after a kill. */
+/**
+ * A result that the server has acknowledged, such as a stored message. It must still be there after the server is
+ * killed and restarted.
+ */
 @FunctionalInterface
 interface Promise {
 

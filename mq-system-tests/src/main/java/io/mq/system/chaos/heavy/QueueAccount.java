@@ -21,7 +21,10 @@ final class QueueAccount implements Promise {
         this.published = published;
     }
 
-    /** Call this before the request, because a kill may lose the response to acks that took effect. */
+    /**
+     * Records acks that are about to be sent. Call this before the request, because the server may apply the acks and
+     * be killed before it responds.
+     */
     synchronized void sendingAcks(long count) {
         acksSent += count;
     }

@@ -29,7 +29,10 @@ final class QueueOperations {
     private static final int KEYED_MESSAGES_MAX = 100_000;
     private static final int WORKERS_MAX = 8;
 
-    /** This is more than fits in a round. It bounds the work if messages are redelivered forever. */
+    /**
+     * The limit on receive calls. A normal round never reaches it, but it ends the loop if messages are redelivered
+     * forever.
+     */
     private static final int RECEIVES_MAX = 500;
 
     private static final List<Action> FAILURES = List.of(Action.NACK, Action.REJECT, Action.PARK);
@@ -37,7 +40,8 @@ final class QueueOperations {
     private QueueOperations() {}
 
     /**
-     * Simulates a downstream outage: every group fails every message with a long reason, and an operator then redrives.
+     * Simulates a downstream outage. Every group fails every message and gives a long text as the reason. An operator
+     * then redrives the messages.
      */
     static void failingWorkers(Application app, RandomChoices choices) {
         Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX));
@@ -63,7 +67,10 @@ final class QueueOperations {
         });
     }
 
-    /** Varies the number of keys, from one key that blocks all other messages to one key per message. */
+    /**
+     * Varies the number of keys. At one extreme all messages share a key, so the first blocks the rest. At the other
+     * extreme each message has its own key.
+     */
     static void manyKeys(Application app, RandomChoices choices) {
         Topic topic = app.createTopic("", choices.upTo(WORKERS_MAX));
         int batches = choices.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
@@ -171,7 +178,10 @@ final class QueueOperations {
             }
         }
 
-        /** The group is known to have state in the topic only after its first delivery. */
+        /**
+         * Registers the check of the group's statistics. This must wait for the first delivery, because until then the
+         * group may have no state for the topic.
+         */
         private synchronized void expectAccount() {
             if (!isAccountExpected) {
                 isAccountExpected = true;

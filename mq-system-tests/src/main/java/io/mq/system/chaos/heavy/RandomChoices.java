@@ -5,7 +5,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Seeded random choices that favor the limits. Not thread-safe; use {@link #split()} for another thread. */
+/**
+ * Seeded random choices that often pick the largest allowed value. Not thread-safe; use {@link #split()} for another
+ * thread.
+ */
 final class RandomChoices {
 
     private final SplittableRandom random;
@@ -24,8 +27,8 @@ final class RandomChoices {
     }
 
     /**
-     * Returns a value from 1 to the limit. A third of the values are the limit, a third uniform, and a third
-     * log-uniform.
+     * Returns a value from 1 to the limit. With equal probability, the value is the limit itself, is drawn uniformly,
+     * or is drawn log-uniformly.
      */
     int upTo(int limit) {
         return switch (random.nextInt(3)) {
@@ -55,7 +58,10 @@ final class RandomChoices {
         return characters(count, 'a');
     }
 
-    /** Returns text for limits that count characters. Half of the results take three bytes per character in UTF-8. */
+    /**
+     * Returns text for testing limits that count characters instead of bytes. Half of the calls return ASCII, and the
+     * others return characters that take three bytes in UTF-8.
+     */
     String text(int chars) {
         return characters(chars, oneIn(2) ? 'a' : '\u4e00');
     }

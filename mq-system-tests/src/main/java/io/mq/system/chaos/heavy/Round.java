@@ -32,7 +32,7 @@ final class Round {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration CLIENTS_END_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The limit per kind of finding. One defect usually affects many clients in the same way. */
+    /** The most findings of each kind that are reported. One defect usually affects many clients in the same way. */
     private static final int FINDINGS_MAX = 3;
 
     private final List<Node> nodes;
@@ -62,8 +62,9 @@ final class Round {
     }
 
     /**
-     * Runs a client on its own thread until it finishes, exceeds a limit, or the round ends. The thread has low
-     * priority, because hundreds of them would otherwise take CPU time from the nodes, which remote clients cannot do.
+     * Runs a client on its own thread until the client finishes, the client exceeds a server limit, or the round ends.
+     * The thread has low priority. Otherwise hundreds of client threads would take CPU time from the nodes, which real
+     * clients on other machines do not.
      */
     CompletableFuture<Void> start(String name, Runnable client) {
         return start(name, client, Thread.MIN_PRIORITY);
@@ -87,7 +88,8 @@ final class Round {
         try {
             client.run();
         } catch (FailedCall e) {
-            // After the kill, only a failure with a reason is known to come from a server.
+            // The kill itself makes calls fail. So after the kill, report a failure only if it has an mq error reason,
+            // which proves that a server sent it.
             if (e.kind() == FailedCall.Kind.WRONG && !(isOver && e.reason().isEmpty())) {
                 report(Finding.WRONG_ANSWER, name + ": " + e.getMessage());
             }
@@ -155,7 +157,8 @@ final class Round {
     }
 
     /**
-     * Fills each node's disk until {@code freeBytes} remain. Publishing may then be refused, so stalls no longer count.
+     * Fills each node's disk until {@code freeBytes} remain. Publishing may then be refused, so a stalled client no
+     * longer counts as a defect.
      */
     void fillDisks(long freeBytes) {
         stopStallClocks();

@@ -59,7 +59,8 @@ final class SlowLink implements Closeable {
             while (!round.isOver()) {
                 Socket client = round.own(listener.accept());
                 Socket node = round.own(new Socket());
-                // Otherwise the kernel would buffer megabytes on the client's behalf.
+                // Keep the receive buffer small. Otherwise the kernel would accept megabytes, and the node would not
+                // notice that the client is slow.
                 node.setReceiveBufferSize(CHUNK_BYTES);
                 node.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), nodePort));
                 var unusedUp = round.start("slow link", () -> relay(client, node));

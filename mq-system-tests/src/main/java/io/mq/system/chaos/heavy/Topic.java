@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** A topic of an application. Messages that are published through this record are added to its ledger. */
+/**
+ * A topic of a simulated application. The publish methods record acknowledged messages in the ledger, which is checked
+ * after the restart.
+ */
 record Topic(Application owner, String name, int partitions, TopicLedger ledger) {
 
     /** The default of {@code mq.limits.message-bytes-max}, which also bounds a batch. */

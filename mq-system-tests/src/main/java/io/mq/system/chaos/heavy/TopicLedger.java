@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The acknowledged batches of a topic that keeps everything. It holds one hash per batch, not one entry per message,
- * because a batch may have millions. A message that was published alone is a batch of one. Thread-safe.
+ * Records the acknowledged batches of a topic that retains all messages. The ledger holds only one hash per batch,
+ * because a batch may have millions of messages. A message that was published alone counts as a batch of one.
+ * Thread-safe.
  */
 final class TopicLedger implements Promise {
 
@@ -45,7 +46,10 @@ final class TopicLedger implements Promise {
         }
     }
 
-    /** The server encodes a single message itself, so its content is compared and not its bytes. */
+    /**
+     * Returns the count and hash of a batch. A single message is hashed by its parsed content, because the server
+     * encodes such a message itself and may produce different bytes.
+     */
     private static Entry entryOf(RecordBatch batch) {
         if (batch.getCount() > 1 || batch.getAttributes() != 0) {
             return new Entry(batch.getCount(), batch.getRecords().hashCode());

@@ -1,6 +1,6 @@
 /**
- * {@code mq chaos --heavy}: legal operations with sizes and counts up to the limits, on a small heap, with kill -9 in
- * between.
+ * {@code mq chaos --heavy} runs valid operations whose sizes and counts reach the server's limits. The nodes have a
+ * small heap, and each round ends with kill -9.
  *
  * <p>{@link io.mq.system.chaos.heavy.HeavyRun} runs the rounds. In each, a few {@code Operation}s run side by side,
  * each as one {@code Application}, while a {@code Bystander} measures delays. What the server acknowledges becomes a

@@ -109,7 +109,7 @@ final class IdempotentLoadProducer implements Closeable {
         isPaused = whether;
     }
 
-    /** Returns the failure of a message, if any. A failure is always a defect. */
+    /** Returns the error if a message could not be published. Any such error is a defect in mq. */
     Optional<MqException> failure() {
         return Optional.ofNullable(failure);
     }

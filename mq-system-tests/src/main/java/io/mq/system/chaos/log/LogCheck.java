@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reads one partition and compares it with its ledger. Each check resumes where the previous one ended, while
- * {@link #checkKept} rereads all retained messages. Not thread-safe.
+ * Reads one partition and compares it with the ledger of acknowledged messages. Each check resumes where the previous
+ * one ended, while {@link #checkKept} rereads all retained messages. Not thread-safe.
  */
 final class LogCheck {
 
@@ -79,7 +79,10 @@ final class LogCheck {
         read(connection, end, findings);
     }
 
-    /** Retention may delete unchecked messages, but only if the partition still has its configured retention size. */
+    /**
+     * Reports messages that were deleted before they could be checked. If the partition is now smaller than its
+     * retention size, retention cannot explain the deletion, and the messages count as lost.
+     */
     private void checkRetention(PartitionDescription log, Findings findings) {
         long gone = ledger.acknowledgedBetween(nextOffset, log.getStartOffset());
         String what = "partition %d starts at %d and has %d bytes; acknowledged messages from offset %d were deleted"

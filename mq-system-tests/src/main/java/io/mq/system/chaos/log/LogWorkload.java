@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A workload of producers and log groups, with a ledger for each partition. */
+/** A workload of producers and log groups. A ledger for each partition records the acknowledged messages. */
 public final class LogWorkload implements Workload {
 
     /** The producer mode of each partition. */
@@ -57,7 +57,10 @@ public final class LogWorkload implements Workload {
     /** The idempotent producer pauses, so that its messages do not dominate the checks. */
     private static final Pace IDEMPOTENT_PACE = new Pace(64, Duration.ofMillis(10));
 
-    /** This rate leaves idle CPU time, so that gaps measure the cluster and not CPU contention. */
+    /**
+     * This rate leaves the CPUs partly idle, so that measured interruptions come from the faults and not from CPU
+     * contention.
+     */
     private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
 
     /**
@@ -65,14 +68,18 @@ public final class LogWorkload implements Workload {
      */
     private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
 
-    /** Each serial message needs its own Raft commit, which costs as much as a burst of pipelined messages. */
+    /**
+     * The rate of producers that send one message at a time. It is low because each message needs its own Raft commit,
+     * which costs as much as a whole burst of pipelined messages.
+     */
     private static final Pace LIGHT_SERIAL_PACE = new Pace(1, Duration.ofMillis(150));
 
     private static final int CONSUMERS = 2;
 
     /**
      * The retention size of a partition. It far exceeds the traffic of one round, so that messages are checked before
-     * they are deleted. It is small enough that a long run fits on a disk and that kills interrupt retention.
+     * they are deleted. Yet it is small enough that a long run fits on a disk, and that some kills hit while retention
+     * is deleting segments.
      */
     static final long KEPT_BYTES = 64 << 20;
 
@@ -96,8 +103,8 @@ public final class LogWorkload implements Workload {
     private final GroupLedger group;
 
     /**
-     * The group of the consumer that measures gaps. It has no other member, which could hold partitions at a failed
-     * node.
+     * The group of the consumer that measures delivery gaps. That consumer is the only member, because a second member
+     * could be connected to a failed node and hold up its partitions.
      */
     private final GroupLedger watchingGroup;
 
@@ -110,13 +117,15 @@ public final class LogWorkload implements Workload {
     private final Pace idempotentPace;
     private final long seed;
 
-    /** The producer that outlives the servers; null before the first one starts. */
+    /** The producer that keeps running across server restarts. Null until the first server starts. */
     private IdempotentLoadProducer idempotent;
 
     /** Null unless the long-lived consumer has been started. */
     private LongLivedConsumer longLived;
 
-    /** Whether all groups must keep up with the producers. This also adds the long-lived Java consumer. */
+    /**
+     * Whether all groups must keep up with the producers. If set, the workload also runs the long-lived Java consumer.
+     */
     private boolean isKeptUpWith;
 
     private int rebalancingGroups;
@@ -230,7 +239,10 @@ public final class LogWorkload implements Workload {
         }
     }
 
-    /** The first of these groups also has a member that uses {@code Subscribe}. */
+    /**
+     * Starts the groups whose members keep joining and leaving. The first group also has a member that uses
+     * {@code Subscribe}.
+     */
     private void addRebalancingGroups(List<String> addresses, Login login, Findings findings) {
         for (int i = 0; i < rebalancingGroups; i++) {
             GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
@@ -317,8 +329,8 @@ public final class LogWorkload implements Workload {
     }
 
     /**
-     * Waits until retention has nothing more to delete, so that nothing disappears while it is read. No messages arrive
-     * meanwhile.
+     * Waits until retention has nothing more to delete, so that no message disappears while a check reads the log.
+     * Nothing is published during the wait.
      */
     private static void awaitRetention(Connection connection) {
         List<PartitionDescription> before;
@@ -330,7 +342,7 @@ public final class LogWorkload implements Workload {
         } while (!now.equals(before));
     }
 
-    /** Runs a check for each partition at the same time, since each waits for its stream most of the time. */
+    /** Checks all partitions in parallel, because a check spends most of its time waiting for the server. */
     private static void inParallel(List<PartitionDescription> logs, Consumer<PartitionDescription> check) {
         List<CompletableFuture<Void>> running = logs.stream()
                 .map(log -> CompletableFuture.runAsync(() -> check.accept(log), CHECKERS))

@@ -9,7 +9,7 @@ final class PartitionLedger {
 
     private static final int NOTHING = -1;
 
-    /** The sequence number at each offset. This is an array because a long run has tens of millions. */
+    /** The sequence number at each offset. This is an array because a long run has tens of millions of offsets. */
     private int[] acknowledgedAt = new int[1024];
 
     /** One more than the highest acknowledged offset. */

@@ -5,7 +5,8 @@ enum ProducerMode {
     /** Sends one message at a time and retries. Messages are in order and complete, but may be duplicated. */
     SERIAL,
     /**
-     * Like SERIAL, but fails over between nodes. A message that a hung node had accepted may be stored after its retry.
+     * Like SERIAL, but retries on another node. If the first node was only hanging, it may store the original message
+     * after the retried copy.
      */
     SERIAL_WITH_FAILOVER,
     /** Sends concurrently and never retries. Messages may be reordered or missing, but not duplicated. */

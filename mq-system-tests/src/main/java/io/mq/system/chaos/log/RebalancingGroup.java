@@ -35,7 +35,8 @@ final class RebalancingGroup implements Closeable {
     private static final Duration WORK = Duration.ofSeconds(1);
 
     /**
-     * The longest time that a member stays in the group or out of it. Some leave during a fault, and some outlast it.
+     * The longest time that a member stays in the group or out of it. With this value, some members leave during a
+     * fault, and others stay until the fault is repaired.
      */
     private static final int VISIT_MILLIS_MAX = 8000;
 
@@ -102,7 +103,7 @@ final class RebalancingGroup implements Closeable {
         }
     }
 
-    /** The offsets [from, to) that a member has read and is not known to have committed. */
+    /** The offsets [from, to) that a member has read, but for which no commit has been confirmed. */
     private record Read(long from, long to) {}
 
     private final class Member implements RebalanceListener {
@@ -131,7 +132,8 @@ final class RebalancingGroup implements Closeable {
             try {
                 consumer.commitSync();
             } catch (MqException refusedOrUnknown) {
-                // The next commit covers the same messages, or the next owner reads them again.
+                // A failed commit is harmless: the next commit covers the same messages, or the partition's next owner
+                // reads them again.
                 return;
             }
             for (TopicPartition kept : consumer.assignment()) {

@@ -14,13 +14,13 @@ interface Leases extends AutoCloseable {
     /** How many messages a worker asks for. */
     int HELD_MAX = 16;
 
-    /** Shorter than the deadline of any connection. */
+    /** How long a worker waits for messages. The wait is shorter than every call deadline. */
     int WAIT_MILLIS = 500;
 
     /**
      * A set of leased messages.
      *
-     * @param askedAt the ledger's time before the start of the call that delivered them
+     * @param askedAt the ledger's logical time just before the call that delivered the messages began
      */
     record Leased(List<Message> messages, long askedAt) {}
 

@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The observed history of one message in a queue group, and the conclusions that are certain from it.
+ * The deliveries and settlements that workers observed for one message of a queue group, and what these observations
+ * prove.
  *
  * <p>Times are logical ticks of the {@link QueueLedger}, whose lock guards this object. A worker may see a delivery
- * long after the server made it, so the order of observation proves nothing. A delivery happened between its request
- * and its observation. A settlement took effect between its request and its response. Without a response, it may take
- * effect at any later time, or never.
+ * long after the server made it, so the order of observation proves nothing. A delivery happened at some time after the
+ * worker requested it and before the worker saw it. A settlement took effect between its request and its response. A
+ * settlement that got no response may take effect at any later time, or never.
  */
 final class MessageHistory {
 
@@ -28,7 +29,9 @@ final class MessageHistory {
 
     record DeadLetter(String cause, int attempts) {}
 
-    /** One lease. A worker chooses one action for it, but may send that settlement several times. */
+    /**
+     * One lease of the message. The worker chooses one action, such as ack, but may send the settlement several times.
+     */
     static final class Delivery {
 
         private final String token;
@@ -83,8 +86,8 @@ final class MessageHistory {
         }
 
         /**
-         * Returns whether this delivery can have happened before the final one. Both can have the same attempt number
-         * only if this lease ended without counting as an attempt.
+         * Returns whether this delivery could have happened before {@code last}. The two deliveries may have the same
+         * attempt number only if this delivery's lease ended without counting as an attempt.
          */
         private boolean mayPrecede(Delivery last) {
             boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
@@ -153,7 +156,10 @@ final class MessageHistory {
                 || lastAttempt().anyMatch(each -> each.mayHave(Action.ACK));
     }
 
-    /** Returns whether this message was delivered before the previous one with its key can have been done or dead. */
+    /**
+     * Returns whether key order was violated: this message was delivered while {@code earlier}, which has the same key,
+     * was certainly neither done nor dead.
+     */
     boolean overtakes(MessageHistory earlier) {
         return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();
     }
@@ -171,8 +177,8 @@ final class MessageHistory {
     }
 
     /**
-     * Returns the deliveries of the latest attempt. An unanswered settlement of an earlier attempt cannot have been
-     * final, because the message was delivered again.
+     * Returns the deliveries of the latest attempt. Only these can have finished the message. If a settlement of an
+     * earlier attempt had finished it, the server would not have delivered it again.
      */
     private Stream<Delivery> lastAttempt() {
         int last = deliveries.stream().mapToInt(each -> each.attempt).max().orElse(0);

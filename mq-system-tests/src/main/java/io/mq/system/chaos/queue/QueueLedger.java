@@ -19,7 +19,8 @@ import java.util.Set;
 
 /**
  * Records the requests and responses of a queue's producers and workers, and compares them with the topic and its dead
- * letters. It reports each violation once, and only if no order of unknown outcomes explains it (see {@link MessageHistory}).
+ * letters. Some requests get no response, so their outcome is unknown. The ledger reports a violation only if no
+ * outcome or order of those requests explains it (see {@link MessageHistory}). Each violation is reported once.
  * Thread-safe.
  */
 final class QueueLedger {
@@ -53,7 +54,7 @@ final class QueueLedger {
         }
     }
 
-    /** A stored message. An empty key means that it has none. */
+    /** A stored message. The key is empty if the message has no key. */
     private record Stored(TestMessage content, ByteString key) {}
 
     QueueLedger(long seed) {
@@ -152,7 +153,8 @@ final class QueueLedger {
      */
     synchronized void audit(boolean isDrained, Findings findings) {
         auditTopic(isDrained, findings);
-        // A dead letter is written shortly after its key is unblocked, so both are checked only at the end.
+        // The server unblocks a dead message's key shortly before it writes the dead letter. So key order and dead
+        // letters can be checked only after the queue is drained.
         if (isDrained) {
             auditKeys(findings);
         }

@@ -19,14 +19,15 @@ final class QueueLoadProducer implements Probe {
     /** The header that marks a message for which every attempt fails. */
     static final String POISON = "poison";
 
-    /** The topic for messages that are not due before the run has ended. */
+    /** The topic for scheduled messages that become due only after the run has ended. */
     static final String LATER = "later";
 
     /** There are few keys, so that a failing message usually blocks a successor. */
     private static final int KEYS = 60;
 
     /**
-     * Longer than the usual time between a start and a kill, so that many messages become due while the server is down.
+     * The longest delay of a scheduled message. A server is usually killed sooner than this after its start, so many
+     * messages become due while the server is down.
      */
     private static final int DELAY_MILLIS_MAX = 3000;
 

@@ -25,10 +25,13 @@ import java.util.Set;
  */
 final class QueueWorker implements Probe {
 
-    /** Short enough to expire between a server's start and its kill. */
+    /** The lease duration. It is short, so that some leases expire before the server is killed again. */
     static final int LEASE_MILLIS = 1000;
 
-    /** Long enough for a token to be settled after an election or a quick restart. */
+    /**
+     * The lease duration of a STEADY worker. It is long enough to settle a message after an election or a quick
+     * restart.
+     */
     private static final int STEADY_LEASE_MILLIS = 15_000;
 
     private static final Duration HANG = Duration.ofMillis(LEASE_MILLIS * 3 / 2);
@@ -36,7 +39,10 @@ final class QueueWorker implements Probe {
     /** On average, each kind of worker fault hits one in this many batches. */
     private static final int MISHAP_ODDS = 40;
 
-    /** Processing takes time, so that a premature delivery of a key's next message can be observed. */
+    /**
+     * The longest simulated processing time. Without this delay, the checks could not observe that a key's next message
+     * was delivered too early.
+     */
     private static final int WORK_MILLIS_MAX = 100;
 
     enum Kind {
@@ -114,12 +120,17 @@ final class QueueWorker implements Probe {
                 return true;
             }
             waiting = begin(waiting, leased.askedAt());
-            // The run's lease may have expired before the ack, which costs only its first message an attempt.
+            // Messages with one key that are delivered together share a lease, which may already have expired. An
+            // expiry counts as an attempt only for the first of them, so the others may return with the same attempt
+            // number.
             allowTakingBack();
         }
     }
 
-    /** Creates tasks for the messages, and returns those of key runs that must wait for their predecessor's ack. */
+    /**
+     * Creates tasks for the messages that can be processed now. Returns the other messages, which must wait until an
+     * earlier message with the same key is acked.
+     */
     private List<Message> begin(List<Message> messages, long askedAt) {
         List<Message> waiting = new ArrayList<>();
         Set<ByteString> keys = new HashSet<>();

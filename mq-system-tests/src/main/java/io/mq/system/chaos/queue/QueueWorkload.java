@@ -35,7 +35,10 @@ public final class QueueWorkload implements Workload {
     private static final String DEAD_LETTERS = TOPIC + ".dlq";
     private static final int PARTITIONS = 6;
 
-    /** A server is slow after startup. Without this minimum, it would often be killed before it has done any work. */
+    /**
+     * The number of acks to wait for before a kill. A server is slow after startup, and would otherwise often be killed
+     * before it has done any work.
+     */
     private static final int ACKS_BEFORE_A_KILL = 50;
 
     /** A group without an ack for this long counts as stuck. This is several times the longest lease. */
@@ -51,7 +54,10 @@ public final class QueueWorkload implements Workload {
     private final TopicReader topic;
     private final TopicReader deadLetters;
 
-    /** All workers share this clock, because any of them may receive the available messages. */
+    /**
+     * Measures the gaps between acks. All workers share the clock, because one worker may be idle while the others
+     * receive all available messages.
+     */
     private final GapClock acks = new GapClock();
 
     private boolean isCreated;
@@ -78,13 +84,17 @@ public final class QueueWorkload implements Workload {
     }
 
     /**
-     * Returns a workload of up to 25 messages/s. Each needs three Raft commits, and restarting nodes need CPU time too.
+     * Returns a workload of up to 25 messages/s. The rate is low because each message needs three Raft commits, and
+     * restarting nodes need CPU time too.
      */
     public static QueueWorkload ofACluster(long seed) {
         return new QueueWorkload(seed, 2, Duration.ofMillis(80));
     }
 
-    /** Creates the topics and the group only once, so that a loss of the group's settings is detected. */
+    /**
+     * Creates the topics and the group on the first call only. Creating the group again would hide a loss of its
+     * settings.
+     */
     @Override
     public void create(Connection connection) {
         if (isCreated) {
@@ -194,7 +204,10 @@ public final class QueueWorkload implements Workload {
                 failedCalls.nonRetryable().map(status -> ", such as " + status).orElse(""));
     }
 
-    /** Returns the number of sent messages. More acks than this prove redelivery, which might never end. */
+    /**
+     * Returns the number of messages that the producers sent. A higher ack count proves that acked messages are being
+     * redelivered, so the queue might never drain.
+     */
     private long sent() {
         return producers.stream().mapToLong(QueueLoadProducer::sent).sum();
     }

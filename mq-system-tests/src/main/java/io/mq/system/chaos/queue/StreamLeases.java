@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** Leases and settles messages on a {@code Consume} stream. */
 final class StreamLeases implements Leases, ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
 
-    /** Longer than any fault keeps a node from answering. */
+    /** How long to wait for a response. No injected fault keeps a node from answering for this long. */
     private static final int ANSWER_MILLIS_MAX = 20_000;
 
     private final long openedAt;
@@ -32,7 +32,10 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
     private ClientCallStreamObserver<ConsumeRequest> call;
     private boolean hasLeft;
 
-    /** The stream's final status. An empty list in each queue signals that it is set. */
+    /**
+     * The stream's final status. After the status is set, an empty list is added to each response queue to wake the
+     * reader.
+     */
     private volatile Status end = Status.OK;
 
     private StreamLeases(long openedAt) {

@@ -19,7 +19,10 @@ public final class Calls {
                 .build();
     }
 
-    /** Converts a batch by parsing it: its stored form is a {@code Fetch} response with that one batch. */
+    /**
+     * Converts a batch to its protobuf class. The batch's bytes can be parsed directly, because they are a serialized
+     * {@code Fetch} response that contains only this batch.
+     */
     public static RecordBatch toProto(io.mq.batch.RecordBatch batch) {
         try {
             return FetchResponse.parseFrom(batch.bytes()).getBatches(0);

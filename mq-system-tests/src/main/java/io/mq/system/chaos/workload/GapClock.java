@@ -10,8 +10,8 @@ public final class GapClock {
     private long moves;
 
     /**
-     * Begins a new measurement. The client's last acknowledgement or message still counts as the beginning of the first
-     * gap.
+     * Begins a new measurement. The first gap is measured from the client's most recent acknowledgement or delivery,
+     * not from this call.
      */
     public synchronized void begin() {
         longestNanos = 0;

@@ -13,7 +13,7 @@ public final class GroupLedger {
 
     private static final class Partition {
 
-        /** One more than the highest offset that was sent. */
+        /** One more than the highest offset that was delivered to the group. */
         private long sentEnd;
 
         private long skipped;
@@ -52,7 +52,10 @@ public final class GroupLedger {
         }
     }
 
-    /** Records that a member read and committed [from, to) within one assignment. Such ranges must never overlap. */
+    /**
+     * Records that a member read and committed the offsets [from, to) without losing the partition in between. Such
+     * ranges must never overlap.
+     */
     public synchronized void finished(int partition, long from, long to, Findings findings) {
         BitSet finished = partitions.get(partition).finished;
         int again = finished.nextSetBit(Math.toIntExact(from));

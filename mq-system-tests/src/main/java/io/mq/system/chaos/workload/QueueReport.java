@@ -13,7 +13,7 @@ public record QueueReport(Map<Count, Long> counts) {
     /** The report of a run without a queue group. */
     public static final QueueReport NONE = new QueueReport(Map.of());
 
-    /** The counters. The last two must stay 0. */
+    /** The counters. The last two count violations and must stay 0. */
     public enum Count {
         SCHEDULED("acknowledged messages that were published with a delay"),
         DELIVERED("deliveries that a worker saw"),

@@ -16,7 +16,10 @@ public interface Workload {
 
     String TOPIC = "chaos";
 
-    /** The limit allows for many consecutive elections of about a second each. */
+    /**
+     * Retries calls while the cluster is unavailable. The time limit allows for many consecutive elections of about a
+     * second each.
+     */
     UnavailableRetry RETRY = new UnavailableRetry(Duration.ofSeconds(60));
 
     /** Creates the topics and groups that the clients need, unless they exist. */
@@ -32,7 +35,9 @@ public interface Workload {
      */
     default void resume(List<String> addresses, Login login, Findings findings) {}
 
-    /** Waits until the clients that were just started have done something that a kill could undo. */
+    /**
+     * Waits until the newly started clients have had some work acknowledged, so that the next kill puts data at risk.
+     */
     default void awaitWork(Findings findings) {}
 
     List<Client> clients();
@@ -40,7 +45,7 @@ public interface Workload {
     /** Returns those of the {@link #clients} that publish one message at a time. */
     List<? extends Probe> serialProducers();
 
-    /** Returns the consumer that measures gaps. It is not one of the {@link #clients}. */
+    /** Returns the consumer that measures the gaps between deliveries. It is not one of the {@link #clients}. */
     Probe watcher();
 
     /** Returns the ledgers of the log groups that must keep up with the producers. */
@@ -62,7 +67,10 @@ public interface Workload {
         return QueueReport.NONE;
     }
 
-    /** Returns the topics from which nothing is deleted, so that every node must end up with all their logs. */
+    /**
+     * Returns the topics from which nothing is deleted. At the end of the run, every node must have a complete copy of
+     * these topics.
+     */
     default List<String> wholeTopics() {
         return List.of();
     }

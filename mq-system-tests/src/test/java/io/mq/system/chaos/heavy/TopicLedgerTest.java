@@ -34,7 +34,7 @@ class TopicLedgerTest {
                 .build();
     }
 
-    /** Each fetch returns one batch. */
+    /** Compares the ledger with a fake log, which returns one batch per fetch. */
     private Optional<String> compareWith(RecordBatch... log) {
         return ledger.compareWith((partition, offset) -> Stream.of(log)
                 .filter(batch -> batch.getBaseOffset() >= offset)

@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests with histories of one key that the ledger reports each kind of violation and accepts all correct behavior. */
+/**
+ * Tests that the ledger reports each kind of violation and accepts all correct behavior. The messages in these tests
+ * share one key.
+ */
 class QueueLedgerTest {
 
     private static final long SEED = 1;

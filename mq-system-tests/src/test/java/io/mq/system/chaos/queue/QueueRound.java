@@ -11,7 +11,7 @@ import io.mq.testkit.process.Login;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs one round of {@code mq chaos --consumers queue} around a kill that the calling test performs. */
+/** Runs one round of {@code mq chaos --consumers queue}. The calling test kills the node during the round. */
 public final class QueueRound implements AutoCloseable {
 
     private static final long SEED = Long.getLong("mq.system.seed", 1);
