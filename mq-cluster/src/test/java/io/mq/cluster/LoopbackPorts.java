@@ -11,7 +11,10 @@ import java.net.ServerSocket;
  */
 public final class LoopbackPorts {
 
-    /** The ranges lie below mq's default ports, those of the system tests, and those of outgoing connections. */
+    /**
+     * The lowest port to reserve. All ranges lie below mq's default ports, the ports of the system tests, and the
+     * ephemeral ports.
+     */
     private static final int FROM = 2_000;
 
     private static final int TO = 7_000;

@@ -85,8 +85,8 @@ final class ApplicationServer {
                 CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,
                 // Move Payara's metrics endpoint aside, because the application serves /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
-                // Every module with beans has a beans.xml. Scanning all other libraries would take a sixth of the
-                // startup time.
+                // Disable implicit bean discovery, because every module with beans has a beans.xml. Scanning all other
+                // libraries would take a sixth of the startup time.
                 CONFIG + "cdi-service.enable-implicit-cdi=false",
                 CONFIG + "phone-home-runtime-configuration.enabled=false");
         settings.forEach(setting -> commands.run("set", setting));

@@ -191,7 +191,7 @@ final class CertificateAuthorities implements Closeable {
 
     private List<String> signing(Purpose purpose, String name, List<String> extensions, Path workshop)
             throws IOException {
-        // keytool writes the new key to the keystore that contains the signer, so work on a copy.
+        // keytool writes the new key to the keystore that contains the signing CA, so work on a copy of that keystore.
         Path copy = Files.copy(folder.resolve(purpose.store()), workshop.resolve(purpose.store()));
         List<String> further = new ArrayList<>(List.of("-signer", AUTHORITY, "-ext", "ku:c=digitalSignature"));
         extensions.forEach(extension -> further.addAll(List.of("-ext", extension)));

@@ -18,7 +18,10 @@ record FileOwner(Optional<UserPrincipal> user) {
 
     private static final String ROOT = "root";
 
-    /** Takes the owner of the data directory as the node's user, or else the owner of its nearest existing ancestor. */
+    /**
+     * Assumes that the node runs as the owner of the data directory. If the directory does not exist, uses the owner of
+     * its nearest existing ancestor.
+     */
     static FileOwner of(Path dataDirectory) throws IOException {
         if (!ROOT.equals(System.getProperty("user.name"))) {
             return new FileOwner(Optional.empty());

@@ -21,7 +21,7 @@ record HttpAddress(String host, int port) {
         }
     }
 
-    /** Returns the host in the form that Payara expects, which is {@code 0.0.0.0} for all interfaces. */
+    /** Returns the host in the form that Payara expects. Payara uses {@code 0.0.0.0} to mean all interfaces. */
     String listenHost() {
         return host.isEmpty() ? "0.0.0.0" : host;
     }

@@ -26,7 +26,7 @@ final class JarIndex {
     /** The directory in which a multi-release jar keeps its files for each Java version. */
     private static final String VERSIONS = "META-INF/versions/";
 
-    /** Each list is in class path order. */
+    /** The jars that contain each directory, in class path order. */
     private final Map<String, List<Jar>> jarsByFolder;
 
     private record Jar(JarFile file, CodeSource source) {}

@@ -38,7 +38,8 @@ final class Node {
             out.printf("mq %s is starting…%n", ServerCommand.Version.mq());
             BootCompilation.limit(directory);
             Path domain = directory.domain();
-            // Unpack the application in parallel, because the boot uses only one core and does not need it yet.
+            // Unpack the application in parallel, because the boot uses only one core and does not need the application
+            // yet.
             FutureTask<Path> application = new FutureTask<>(() -> application(domain));
             new Thread(application, "mq-unpack").start();
             ApplicationServer server = ApplicationServer.boot(directory, domain, http);

@@ -28,7 +28,10 @@ final class RuntimeDirectory implements Closeable {
 
     private final Path root;
 
-    /** An ASCII-only symlink to this directory, alone in a temporary directory. Empty if the real path is ASCII. */
+    /**
+     * A symlink to this directory whose own path is ASCII-only. The symlink has its own temporary directory. Empty if
+     * the real path is already ASCII.
+     */
     private final Optional<Path> link;
 
     private final FileChannel lock;

@@ -59,7 +59,8 @@ final class SecuritySetup {
                             .formatted(dataDirectory, folder.path()));
         }
         Files.createDirectories(dataDirectory.getParent());
-        // Take the lock second, because locking creates the data directory if it is missing.
+        // Open the CAs before taking the lock. Locking creates a missing data directory, which a failure to open the
+        // CAs would leave behind.
         try (CertificateAuthorities authorities = authorityFolders.existing().isPresent()
                         ? CertificateAuthorities.open(
                                 authorityFolders.existing().get())

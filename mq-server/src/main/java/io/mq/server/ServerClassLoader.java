@@ -67,7 +67,7 @@ final class ServerClassLoader extends ExplodedURLClassloader {
         }
     }
 
-    /** Defines the package from the jar's manifest, because libraries read their version from it. */
+    /** Defines the package from the jar's manifest, because libraries read their version from the package. */
     private void definePackageOf(String className, JarIndex.Found found) throws IOException {
         String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
         if (getDefinedPackage(name) != null) {

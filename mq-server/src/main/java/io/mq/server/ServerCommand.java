@@ -106,7 +106,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         DnsCacheSettings.limit();
-        // Otherwise Payara disables IPv6 for the whole process.
+        // Without this setting, Payara disables IPv6 for the whole process.
         setDefault("java.net.preferIPv4Stack", "false");
         // Netty's leak detection is a development aid that records a stack trace for about 1% of all buffers.
         setDefault("io.netty.leakDetection.level", "disabled");

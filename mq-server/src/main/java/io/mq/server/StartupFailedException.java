@@ -10,7 +10,7 @@ final class StartupFailedException extends Exception {
 
     static final int BAD_OPTION = 2;
 
-    /** This status and the following ones match those that the application reports for the same failures. */
+    /** This exit status and those below must match the statuses that the application reports for the same failures. */
     static final int DIRECTORY_IN_USE = 3;
 
     static final int DIRECTORY_UNUSABLE = 4;

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Serves the OpenAPI document as YAML, or as JSON on request. The build generates it from the operations in
- * {@code META-INF/openapi.yaml} and the records. The document that Payara generates from classes lacks the errors and
- * has only one body type per operation.
+ * Serves the OpenAPI document as YAML, or as JSON on request. The build generates the document from the operations in
+ * {@code META-INF/openapi.yaml} and from the Java records for JSON bodies. Payara's own generated document is not used,
+ * because it lacks the errors and has only one body type per operation.
  */
 @WebServlet({OpenApiPage.PATH, OpenApiPage.PATH + "/"})
 public class OpenApiPage extends HttpServlet {
@@ -46,7 +46,7 @@ public class OpenApiPage extends HttpServlet {
         return json.toJson(document).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param server the format string of the server URL in this document */
+    /** @param server the text that declares the server URL in the document, as a format string that takes the URL */
     private static byte[] withPrefix(String prefix, byte[] document, String server) {
         return prefix.isEmpty()
                 ? document

@@ -116,7 +116,7 @@ public abstract class RequestsContract {
         String state = send(get("/api/v1/topics", 200)).body()
                 + send(get(TOPIC, 200)).body()
                 + send(get("/api/v1/groups/g", 200)).body();
-        // These members change over time even without requests.
+        // These JSON fields change over time even without requests.
         return state.replaceAll("\"(\\w+PerSecond|lagSeconds|trend|state)\":[^,}]*", "");
     }
 

@@ -154,9 +154,9 @@ class SlowClientsTest {
 
     @Test
     void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
-        // Each byte is charged four times. Only the last byte takes the charge above seven eighths of the share, which
-        // reserves the whole body. The node has therefore read everything by then; closing a socket with unread bytes
-        // would reset the connection.
+        // Each byte is charged four times. Only the last byte sent takes the charge above seven eighths of the memory
+        // share, which makes the node reserve memory for the whole body. That reservation therefore proves that the
+        // node has read every byte sent. With bytes still unread, closing the socket would reset the connection.
         int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
         await().atMost(TIMEOUT).until(() -> requests.used() >= 4L * LARGE);

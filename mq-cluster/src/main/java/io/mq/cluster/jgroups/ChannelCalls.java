@@ -77,7 +77,7 @@ final class ChannelCalls {
     /** The requests that await a response, by request id. */
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-    /** The members of the current JGroups view. */
+    /** The members of the current JGroups view, which is the list of reachable nodes. */
     private volatile List<Address> members = List.of();
 
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
@@ -122,7 +122,8 @@ final class ChannelCalls {
         try {
             send(to, kind, number, request);
             if (wasMember && !members.contains(to)) {
-                // The member left during this call, so the view change may have missed this request.
+                // The member left during this call. The view change may have been handled before this request was
+                // registered, so fail the request here.
                 answer.completeExceptionally(gone());
             }
         } catch (Exception e) {

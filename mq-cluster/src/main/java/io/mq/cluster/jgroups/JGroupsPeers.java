@@ -26,9 +26,9 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 
 /**
- * Implements {@link Peers} with JGroups discovery and failure detection. Nodes exchange their {@link NodeInfo} when
- * they meet and whenever it changes. The first byte of a request distinguishes such an introduction from a request for
- * the handler.
+ * Implements {@link Peers} with JGroups discovery and failure detection. Nodes introduce themselves by exchanging their
+ * {@link NodeInfo}, on first contact and whenever that information changes. The first byte of a request tells whether
+ * it is an introduction or must be passed to the handler.
  *
  * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it.
  */
@@ -53,7 +53,7 @@ public final class JGroupsPeers implements Peers {
     private final JChannel channel;
     private final ChannelCalls calls;
 
-    /** Runs request handlers. They block on the disk and on other nodes, which JGroups threads must not do. */
+    /** Runs request handlers. Handlers block on the disk and on other nodes, which JGroups threads must not do. */
     private final ExecutorService answering;
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
@@ -177,8 +177,8 @@ public final class JGroupsPeers implements Peers {
     }
 
     /**
-     * Returns whether {@code member} wins a node id conflict with {@code other}. A node that belongs to a cluster wins;
-     * otherwise the node that is first in the view wins.
+     * Returns whether {@code member} wins a node id conflict with {@code other}. If only one of them already belongs to
+     * a cluster, that node wins. Otherwise the node that is first in the view wins.
      */
     private boolean isBefore(Address member, NodeInfo info, Address other, NodeInfo otherInfo) {
         if (info.cluster().isPresent() != otherInfo.cluster().isPresent()) {
@@ -216,8 +216,9 @@ public final class JGroupsPeers implements Peers {
     }
 
     /**
-     * Returns an empty response, which makes a node of version 0.2.0 log that it must be updated. This node introduces
-     * itself first, because an old node that has data and knows no other node would form its own cluster.
+     * Responds to a node whose version is too old. The response is empty, which makes version 0.2.0 log that it must be
+     * updated. Before responding, this node sends its own node information. Otherwise an old node that has data would
+     * know no other node, and would form its own cluster.
      */
     private byte[] answerTooOld(Address member) {
         introduceTo(List.of(member)).join();

@@ -19,7 +19,10 @@ import org.jgroups.util.DefaultSocketFactory;
  */
 final class MixedSockets extends DefaultSocketFactory {
 
-    /** How long to wait for the first byte. JGroups waits equally long for a new peer's address on the same thread. */
+    /**
+     * How long to wait for a connection's first byte. The wait blocks a JGroups thread, but JGroups itself blocks that
+     * thread equally long while it waits for a new peer's address.
+     */
     private static final int SILENCE_MILLIS_MAX = 2_000;
 
     private final SSLSocketFactory tls;

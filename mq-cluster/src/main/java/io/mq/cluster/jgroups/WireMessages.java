@@ -16,9 +16,9 @@ import org.jgroups.util.SeqnoList;
 import org.jgroups.util.SizeStreamable;
 
 /**
- * Restricts what JGroups deserializes. By default it instantiates any serializable class that the sender names, which
- * allows remote code execution. This class permits only byte arrays, and the sequence number lists and digests that the
- * JGroups protocols need.
+ * Restricts what JGroups deserializes. By default, JGroups instantiates any serializable class that the sender names,
+ * which allows remote code execution. This class permits only byte arrays, and the sequence number lists and digests
+ * that the JGroups protocols need.
  */
 final class WireMessages extends MessageFactory {
 

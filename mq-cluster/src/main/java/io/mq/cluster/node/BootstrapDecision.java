@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
  * Decides whether a node without a cluster forms a cluster, joins one, or waits.
  *
  * <p>One node forms the cluster and all others join it, so any start order results in a single cluster. A node that has
- * lost its data cannot form a second cluster. Forming an empty cluster requires all seeds, or the configured number of
- * nodes, to be reachable and without data.
+ * lost its data cannot form a second cluster, because an empty cluster is formed only if all seeds are reachable and
+ * none has data. With DNS discovery, the configured number of nodes takes the place of the seeds.
  */
 sealed interface BootstrapDecision {
 
@@ -78,8 +78,8 @@ sealed interface BootstrapDecision {
     }
 
     /**
-     * Decides for DNS discovery, where only the number of nodes is configured. Exactly that number must be reachable.
-     * With an extra node, two nodes could see different subsets and each form a cluster.
+     * Makes the decision for DNS discovery, where only the number of nodes is configured. Exactly that number must be
+     * reachable. With an extra node, two nodes could see different subsets and each form a cluster.
      */
     private static BootstrapDecision byNumber(NodeInfo self, List<NodeInfo> present, int unknown, int size) {
         int there = present.size() + unknown;

@@ -40,7 +40,8 @@ record ChecksumComparison(Kind kind, long index, Set<String> differing) {
         others.forEach(
                 (node, samples) -> firstDifference(own, samples).ifPresent(index -> differences.put(node, index)));
         Set<String> differing = differences.keySet();
-        // Ignore matches before the first mismatch, because they may hold for both sides.
+        // Ignore checksums from before the first mismatch. A match there does not show which side of the mismatch a
+        // replica is on.
         long from = differences.values().stream().min(Long::compare).orElse(0L);
         List<Long> agreements = agreements(
                 own.tailMap(from, true),
@@ -62,7 +63,10 @@ record ChecksumComparison(Kind kind, long index, Set<String> differing) {
         return new ChecksumComparison(isOutvoted ? Kind.DIVERGED : Kind.DISPUTED, from, differing);
     }
 
-    /** Returns the highest common log index for each of the other replicas that has no mismatch. */
+    /**
+     * For each of the other replicas that never differs from {@code one}, returns the highest log index at which both
+     * have a checksum.
+     */
     private static List<Long> agreements(NavigableMap<Long, Long> one, Collection<NavigableMap<Long, Long>> others) {
         return others.stream()
                 .filter(other -> firstDifference(one, other).isEmpty())

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * Compares this node's replica of a shard with the other replicas after each checkpoint. Each replica decides only
- * about itself. A divergence is remembered across restarts until a majority matches this replica again, for example
- * after a snapshot.
+ * whether it has diverged itself. A divergence is remembered across restarts until a majority matches this replica
+ * again, for example after a snapshot.
  *
  * <p>Confined to one thread, and never blocks on another node. Any thread may read the results.
  */
@@ -32,8 +32,8 @@ final class ChecksumMonitor {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How often an undecided mismatch is rechecked before it is reported. The replica that would break the tie may be
-     * just one entry behind.
+     * How many times a mismatch with no majority on either side is rechecked before it is reported. The replica that
+     * would break the tie may be just one entry behind.
      */
     private static final int DISPUTE_RETRIES = 12;
 
@@ -70,7 +70,7 @@ final class ChecksumMonitor {
         this.divergence = divergence;
     }
 
-    /** Creates the checker, and loads any divergence recorded before the last restart. */
+    /** Creates the monitor, and loads any divergence recorded before the last restart. */
     static ChecksumMonitor open(String shard, ShardData data, Supplier<Peers> peers, Watermark divergence) {
         ChecksumMonitor watch = new ChecksumMonitor(shard, data, peers, divergence);
         try {
@@ -125,7 +125,7 @@ final class ChecksumMonitor {
 
     private void ask(List<NodeInfo> others) {
         own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
-        // Samples exist only from the feature level at which all nodes support this request.
+        // A replica records checksums only once the feature level guarantees that all nodes support this request.
         if (!own.isEmpty()) {
             byte[] request = new NodeRequest.AskChecksums(shard).encoded();
             others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));

@@ -110,7 +110,8 @@ public record ClusterConfig(
             return new HostAndPort(address.host(), given.port());
         }
         if (!configuration.isGiven(setting) && address.isLoopback()) {
-            // By default the server listens on every loopback address, so the cluster's host works too.
+            // By default the server listens on every loopback address, so it is also reachable at the host of this
+            // node's cluster address.
             return new HostAndPort(address.host(), given.port());
         }
         if (given.isLoopback() && !address.isLoopback()) {

@@ -159,7 +159,7 @@ final class ClusterMaintenance {
         }
     }
 
-    /** Changes the identity. It is made durable before anything can depend on it. */
+    /** Changes this node's cluster identity. The new identity is made durable before anything can depend on it. */
     private void become(ClusterIdentity next) throws IOException {
         next.save(directory);
         identity = Optional.of(next);
@@ -180,7 +180,8 @@ final class ClusterMaintenance {
             }
         }
         if (self.cluster().isEmpty()) {
-            // Announce the cluster only after its Raft groups exist, because other nodes then try to join.
+            // Announce the cluster only after its Raft groups exist, because the announcement makes other nodes try to
+            // join those groups.
             announce(self.withCluster(current.cluster()));
         }
         List<NodeInfo> members =

@@ -60,7 +60,10 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private static final long TICK_MILLIS = 250;
     private static final long STOP_SECONDS = 5;
 
-    /** Exceeds the combined stop timeouts of the executors, which are stopped one after another. */
+    /**
+     * The timeout for leaving the cluster. The executors are stopped one after another, so this exceeds the sum of
+     * their stop timeouts.
+     */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterConfig config;
@@ -410,7 +413,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
         if (current == null) {
             return false;
         }
-        // Also check nodes that are still joining, because they would otherwise be rejected later.
+        // Also check nodes that are still joining. If the cluster began to use a feature that such a node lacks, the
+        // node would be rejected.
         if (!current.present().stream().allMatch(predicate)) {
             return false;
         }

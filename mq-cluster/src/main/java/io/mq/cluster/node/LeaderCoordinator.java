@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The cluster coordinator's leader placement. Nominates a new leader for a shard whose leader is unreachable, draining
- * or unhealthy. Acts only while this node is first in the view and a majority of the shard's voters is reachable.
+ * Places shard leaders on behalf of the cluster coordinator. Nominates a new leader for a shard whose leader is
+ * unreachable, draining or unhealthy. Acts only while this node is the coordinator (first in the JGroups view) and a
+ * majority of the shard's voters is reachable.
  *
  * <p>A nomination is only a request, and Raft still decides the election. Two coordinators on opposite sides of a
  * network partition are therefore harmless.
@@ -31,12 +32,13 @@ final class LeaderCoordinator {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** The delay before a leadership transfer that has not happened is requested again. */
+    /** How long to wait for a requested leadership transfer before requesting it again. */
     private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * The minimum time between elections that the coordinator triggers in one shard. Without it, two nodes that cannot
-     * reach each other, but can both reach a third, would depose each other's leaders forever.
+     * The minimum time between elections that the coordinator triggers in one shard. Two nodes that can reach a third
+     * node but not each other may both act as coordinator. Without this interval, each would keep deposing the leader
+     * that the other has chosen.
      */
     private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
 

@@ -57,7 +57,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Reads a byte range of one piece of an open snapshot. The response contains the bytes. */
+    /** Reads a byte range from one of the pieces that an open snapshot consists of. The response contains the bytes. */
     record ReadSnapshot(String shard, long snapshot, int piece, long offset, int bytesMax) implements NodeRequest {
 
         @Override

@@ -130,8 +130,8 @@ final class NodeRequestHandler {
     }
 
     /**
-     * Adds a joining replica. If the node already has a replica under another peer id, it has lost its data, and the
-     * old replica is replaced.
+     * Adds a joining replica. If the node already has a replica under another peer id, the node has lost its data, and
+     * the new replica replaces the old one.
      */
     private void add(NodeRequest.Join join) throws IOException {
         ShardStatus status = requireLead(join.shard());

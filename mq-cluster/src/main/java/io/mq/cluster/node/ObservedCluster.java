@@ -89,7 +89,10 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                 .findFirst();
     }
 
-    /** Returns whether the responding voters other than {@code peerId} form a majority of {@code votersThen}. */
+    /**
+     * Returns whether the shard would still have a majority without {@code peerId}, if it had {@code votersThen}
+     * voters. Only voters that responded count towards the majority.
+     */
     boolean canAgreeWithout(String shard, String peerId, int votersThen) {
         long answering = states.keySet().stream()
                 .filter(node -> !node.peerId().equals(peerId) && voters(shard).contains(node.peerId()))
@@ -157,7 +160,10 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                         problems(info, state));
     }
 
-    /** Returns a node's problems, and adds one if its version is too old. An old node cannot detect that itself. */
+    /**
+     * Returns the problems that a node reported. Adds a problem if the node's version is too old, because an old node
+     * cannot detect that itself.
+     */
     private List<String> problems(NodeInfo info, NodeState state) {
         if (info.knownLevel() >= self.reachedLevel()) {
             return state.problems();

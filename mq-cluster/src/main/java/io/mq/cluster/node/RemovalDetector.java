@@ -56,8 +56,8 @@ final class RemovalDetector {
     }
 
     /**
-     * Returns whether a response proves the removal. Only a leader with a committed configuration is trusted, because
-     * an uncommitted change may still be undone.
+     * Returns whether a response proves that this node was removed. Only a leader with a committed configuration is
+     * trusted, because an uncommitted change may still be undone.
      */
     private static boolean saysRemoved(byte[] answer, String peerId, Set<String> unheard) {
         try {

@@ -32,10 +32,13 @@ final class ReplicaMaintenance {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a promoted replica may take to start voting before its log is reopened. */
+    /**
+     * How long a replica that was promoted to voter may take to start voting. After this time, its Raft log is reopened
+     * to make the promotion take effect.
+     */
     private static final Duration VOTE_WITHIN = Duration.ofSeconds(2);
 
-    /** How long after a leader has left the view its earlier messages may still arrive. */
+    /** How long a leader's in-flight messages may keep arriving after the leader has left the JGroups view. */
     private static final Duration UNDER_WAY = Duration.ofMillis(100);
 
     private static final String LOG_HAS_ENDED =
@@ -55,7 +58,7 @@ final class ReplicaMaintenance {
     /** The addresses of all members seen since startup, by peer id. */
     private final Map<String, NodeAddresses> met = new HashMap<>();
 
-    /** The last time at which this replica was not waiting for a promotion to take effect. */
+    /** The start of the wait for a promotion to voter to take effect. Keeps advancing while no promotion is pending. */
     private long votingNanos;
 
     /** The latest term whose leader was in the JGroups view. */
@@ -117,7 +120,8 @@ final class ReplicaMaintenance {
      * @return the shard's status as this replica sees it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
-        // Do not reopen a stalled replica's open log. Closing it would block until all committed entries are applied.
+        // If the replica is stalled and its log is still open, do not reopen the log. Reopening first closes the log,
+        // which blocks until all committed entries are applied.
         if (!isStalled || !components.replica().isOpen()) {
             reopenWhereDue();
         }
@@ -162,9 +166,9 @@ final class ReplicaMaintenance {
     /**
      * Makes an unhealthy leader give up leadership by asking a healthy, caught-up voter to start an election.
      *
-     * <p>A leadership transfer would not work, because Ratis requires the leader to have applied its first entry, which
-     * a stalled leader never does. A leader that merely steps down usually wins again, because its election timer
-     * expires before those of its followers.
+     * <p>A leadership transfer would not work, because Ratis requires the leader to have applied the first entry of its
+     * term, which a stalled leader never does. A leader that merely steps down usually wins again, because its election
+     * timer expires before those of its followers.
      */
     private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
         successor(members, status)
@@ -257,8 +261,9 @@ final class ReplicaMaintenance {
 
     /**
      * Returns the leader's addresses, or empty if the leader appears to have failed. A leader outside the JGroups view
-     * still counts as alive if it was elected, or has contacted this replica, since leaving the view. The cluster
-     * coordinator defines the view, and may be the only node that has lost contact with the leader.
+     * still counts as alive if, since leaving the view, it has won an election or contacted this replica. The view
+     * alone is not proof of a failure: it is defined by the cluster coordinator, which may be the only node that has
+     * lost contact with the leader.
      */
     private Optional<NodeAddresses> addressesOf(String leader, long itsTerm, List<NodeInfo> members)
             throws IOException {

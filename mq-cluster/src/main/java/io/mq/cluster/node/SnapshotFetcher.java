@@ -40,8 +40,8 @@ final class SnapshotFetcher {
     private static final int ATTEMPTS = 3;
 
     /**
-     * Delays the report of a failed fetch. The leader repeats its request immediately, so fetches from an unreachable
-     * node would otherwise spin.
+     * Delays the report of a failed fetch. After a failure, the leader immediately asks for another fetch. Without the
+     * delay, fetches from an unreachable node would repeat in a tight loop.
      */
     static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
@@ -81,7 +81,8 @@ final class SnapshotFetcher {
      * @param threads the executor that runs the fetches of all shards, one at a time
      */
     CompletableFuture<LogPosition> fetch(String nodeId, Replica replica, Executor threads) {
-        // Count queued fetches too, to prevent a reopening of the log. A reopened log would not learn of the snapshot.
+        // Count the fetch as soon as it is queued, because the count prevents the Raft log from being reopened. A log
+        // that was reopened in the meantime would not learn of the fetched snapshot.
         pending.incrementAndGet();
         return CompletableFuture.completedFuture(nodeId)
                 .thenApplyAsync(node -> fetchCounted(node, replica), threads)

@@ -22,8 +22,9 @@ final class SnapshotServer implements Closeable {
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
     /**
-     * How long a released snapshot stays open. This keeps the entries after it in the Raft log until Ratis learns that
-     * the follower has installed it.
+     * How long a snapshot stays open after the fetching follower has released it. While a snapshot is open, the Raft
+     * log keeps the entries that follow the snapshot. The delay gives Ratis time to learn that the follower has
+     * installed the snapshot.
      */
     private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
 

@@ -18,11 +18,12 @@ import java.util.TreeSet;
 
 /**
  * Distributes shard leaders over the nodes as evenly as the replica placement allows. An eligible leader is moved only
- * if that improves the balance. Once all nominations have taken effect, another run yields none.
+ * if that improves the balance. Once all nominations have taken effect, another run yields no further nominations.
  *
- * <p>The algorithm looks for chains of moves, each from a shard's leader to another of its replicas. The distribution
- * is optimal when no chain leads from a node to one that leads at least two fewer shards. See Harvey, Ladner, Lovász
- * and Tamir, "Semi-matchings for bipartite graphs and load balancing", Journal of Algorithms 59 (2006).
+ * <p>The algorithm looks for chains of moves. A move passes the leadership of one shard to another node with a replica
+ * of that shard. The distribution is optimal when no chain runs from any node to a node that leads at least two fewer
+ * shards. See Harvey, Ladner, Lovász and Tamir, "Semi-matchings for bipartite graphs and load balancing", Journal of
+ * Algorithms 59 (2006).
  */
 public final class LeaderPlacement {
 

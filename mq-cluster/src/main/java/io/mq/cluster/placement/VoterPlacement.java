@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Chooses the voters of each shard. It keeps the number of voters at the replication factor if there are enough nodes,
- * replaces voters that have been absent for too long, and balances the votes over the nodes.
+ * replaces voters that have been absent for too long, and makes each node a voter in about the same number of shards.
  *
  * <p>All other replicas are observers, which also hold all data, so a change of voters moves no data. If every proposal
  * is applied, the placement converges and no more proposals are made.
@@ -24,8 +24,8 @@ import java.util.TreeSet;
 public final class VoterPlacement {
 
     /**
-     * The minimum difference between two nodes' vote counts for a vote to be moved. With a difference of one, the vote
-     * would move back and forth forever.
+     * A voter role is moved from one node to another only if the first node votes in at least this many more shards.
+     * With a difference of one, the role would move back and forth forever.
      */
     private static final int UNEVEN = 2;
 
@@ -112,8 +112,8 @@ public final class VoterPlacement {
     }
 
     /**
-     * Returns the single vote move that improves the balance most. Repeated calls converge, because each move reduces
-     * the sum of the squared loads.
+     * Returns the single move of a voter role between nodes that improves the balance most. Repeated calls converge,
+     * because each move reduces the sum of the squared loads.
      */
     private Optional<VoterChange> evenOut() {
         Optional<VoterChange> best = Optional.empty();

@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The proposal route of a single-shard cluster. In such a cluster a follower forwards client calls to the leader, but
- * serves administrative calls itself. Only the commands of administrative calls therefore use this route.
+ * Forwards only the commands of administrative calls to the leader. Used in a single-shard cluster, where a follower
+ * serves administrative calls itself and so must propose their commands. Other client calls are forwarded to the leader
+ * as whole calls, and need no proposal route.
  */
 public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
 

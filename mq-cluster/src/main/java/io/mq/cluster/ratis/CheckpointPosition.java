@@ -16,9 +16,9 @@ import org.apache.ratis.statemachine.StateMachineStorage;
  * Presents mq's checkpoints to Ratis as snapshots without files. The same instance is used when a shard's Raft log is
  * reopened.
  *
- * <p>Ratis learns of a checkpoint only when it expects a new snapshot: when it opens the log, takes a snapshot, or has
- * installed a snapshot. The snapshot is therefore never ahead of the applied index, and Ratis never purges an unapplied
- * entry.
+ * <p>Ratis learns of a checkpoint only at the moments when Ratis expects a new snapshot: when it opens the log, takes a
+ * snapshot, or has installed a snapshot. The snapshot is therefore never ahead of the applied index, and Ratis never
+ * purges an unapplied entry.
  *
  * <p>Thread-safe.
  */
@@ -74,9 +74,9 @@ final class CheckpointPosition implements StateMachineStorage {
     }
 
     /**
-     * Advances the snapshot as far as the log may be purged. A checkpoint that is ahead of the applied index was
-     * fetched from a leader, and is left for Ratis to install. The snapshot never moves backwards, because Ratis would
-     * then close the log.
+     * Advances the snapshot position that is reported to Ratis, up to the last entry that may be purged. Ignores a
+     * checkpoint that is ahead of the applied index: that checkpoint was fetched from a leader, and Ratis has yet to
+     * install it. The position never moves backwards, because Ratis would then close the log.
      *
      * @param terms looks up the term of an applied entry
      * @return the index up to which Ratis may purge, or {@link RaftLog#INVALID_LOG_INDEX} to purge nothing

@@ -98,8 +98,8 @@ final class EntryContents implements StateMachine.DataApi {
     /**
      * {@inheritDoc}
      *
-     * <p>Throws on failure, because a failed future would make Ratis close the log. The cause may be harmless: the
-     * entry was just purged, or the thread was interrupted because this replica lost leadership.
+     * <p>Throws instead of returning a failed future, which would make Ratis close the log. A read can fail for
+     * harmless reasons: the entry was just purged, or the thread was interrupted because this replica lost leadership.
      *
      * @param transaction holds the payload until the entry is applied; may be null
      */
@@ -151,8 +151,8 @@ final class EntryContents implements StateMachine.DataApi {
     }
 
     /**
-     * Fsyncs the Ratis directory before releasing contents. Ratis does not fsync its deletions, so a power failure
-     * could otherwise bring back entries whose contents are gone.
+     * Fsyncs the Ratis directory before releasing the contents of purged entries. Ratis does not fsync its deletions,
+     * so a power failure could otherwise bring back entries whose contents are gone.
      */
     private void forgetDeleted(Path current, long start, long last) throws IOException {
         long kept = Math.min(start, new LogFiles(disk).firstIndex(current).orElse(start));

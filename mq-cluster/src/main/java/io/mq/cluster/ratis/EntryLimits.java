@@ -11,8 +11,8 @@ import org.apache.ratis.util.SizeInBytes;
  * Configures every Ratis limit on the size of a log entry.
  *
  * <p>Entries from other nodes and entries already on disk may exceed this node's settings. Limits that cost no memory
- * therefore allow the largest message that any configuration permits. The limit for the segment files costs a buffer
- * per log, so it is lower, and larger entries go to {@link LargeEntries}.
+ * therefore allow the largest message that any configuration permits. The limit on entries in segment files is lower,
+ * because Ratis allocates a buffer of that size for each log. Larger entries go to {@link LargeEntries}.
  */
 final class EntryLimits {
 

@@ -40,7 +40,10 @@ final class LargeEntries implements LargeContents {
     /** The index recorded for a file whose entry is not in the log yet. */
     private static final long NOT_APPENDED = Long.MAX_VALUE;
 
-    /** The index recorded for a file found at startup. Its entry, if any, was already in the log at that time. */
+    /**
+     * The marker that replaces the log index of a file found at startup. The real index is unknown, but the file's
+     * entry, if any, was already in the log at startup.
+     */
     private static final long FOUND = -1;
 
     private final Disk disk;
@@ -276,7 +279,8 @@ final class LargeEntries implements LargeContents {
     private synchronized boolean keepPiece(LogEntryProto withPiece) throws IOException {
         Path file = file(withPiece);
         boolean isLast = nextOffset(withPiece) == 0;
-        // The file may already exist. Update its index, which can be beyond the end that the log had at startup.
+        // The file may already exist from before a restart. Record its entry's index, because the entry may lie beyond
+        // the index at which the log ended at startup.
         if (lastIndexes.replace(file, withPiece.getIndex()) != null) {
             return isLast;
         }

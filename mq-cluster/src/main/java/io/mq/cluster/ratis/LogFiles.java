@@ -118,7 +118,8 @@ final class LogFiles {
     void fitToCheckpoint(Path current, TermIndex checkpoint) throws IOException {
         List<Segment> segments = segments(current);
         int obsolete = countObsolete(segments, checkpoint);
-        // Delete the newest file first, so that the files left by a crash are still recognized as obsolete.
+        // Delete the newest file first, so that after a crash in this loop the remaining files are still recognized as
+        // obsolete.
         for (int i = obsolete - 1; i >= 0; i--) {
             disk.delete(segments.get(i).file);
             disk.forceDirectory(current);
@@ -236,7 +237,7 @@ final class LogFiles {
 
     /**
      * Fails if a segment without a valid header contains data. The header is fsynced before the first entry is written,
-     * so a torn header is never followed by entries.
+     * so data after an invalid header indicates corruption, not a torn write.
      */
     private static void requireNothingBehindTheHeader(Segment segment, SegmentFrames frames) throws IOException {
         if (!frames.isEndAt(frames.first())) {

@@ -5,8 +5,8 @@ import java.util.Map;
 
 /**
  * Decides which checkpointed entries a leader keeps in its Raft log for followers that are catching up. Without these
- * entries, a lagging follower would have to fetch one snapshot after another for as long as publishing outpaces it. A
- * follower that makes no progress does not delay purging.
+ * entries, a lagging follower would have to fetch one snapshot after another for as long as messages are published
+ * faster than it can catch up. A follower that makes no progress does not delay purging.
  *
  * <p>Thread-safe.
  */

@@ -42,7 +42,8 @@ final class PayloadLog {
     private final Executor writer;
 
     /**
-     * Salts must be unpredictable, so that old user data in a recycled file cannot be crafted to look like a record.
+     * Generates the salt that marks the current records of a file. Salts must be unpredictable. Otherwise a user could
+     * craft a message that looks like a valid record after its file is recycled.
      */
     private final RandomGenerator salts = new SecureRandom();
 
@@ -107,8 +108,8 @@ final class PayloadLog {
     private void load(Path path) throws IOException {
         PayloadFile file = new PayloadFile(path, 0, true, PayloadRecord.scan(disk, path));
         for (PayloadRecord record : file.records) {
-            // A truncated entry may have been written again, and a power failure may have torn either copy. Keep the
-            // intact copy.
+            // The same entry can be stored twice, if it was truncated from the Raft log and then written again. A power
+            // failure may have torn either copy, so keep the intact copy.
             if (!records.containsKey(record.entry()) || record.read(disk).isPresent()) {
                 records.put(record.entry(), record);
             }
@@ -161,8 +162,8 @@ final class PayloadLog {
     }
 
     /**
-     * Starts the next file, recycling a spare if possible. Overwriting a file takes much less CPU time than growing a
-     * file.
+     * Starts the next file, reusing a file that a purge has released if there is one. Overwriting a file takes much
+     * less CPU time than growing a file.
      */
     private PayloadFile beginFile() throws IOException {
         Path path = directory.resolve(NumberedFile.name(++lastNumber, SUFFIX));
@@ -203,8 +204,8 @@ final class PayloadLog {
     }
 
     /**
-     * Releases the files that contain only entries before the given index. A released file is recycled, or else deleted
-     * by the next call.
+     * Releases the files that contain only entries before the given index. A released file is kept for reuse. If it is
+     * still unused at the next call, that call deletes it.
      *
      * @param first the first index in the log; the purge of earlier entries must already be durable
      */

@@ -27,8 +27,9 @@ public interface ProposalRoute {
     }
 
     /**
-     * Returns whether publishes are forwarded, so that clients wait for commits at followers. The leader then notifies
-     * followers of each commit immediately, which costs one heartbeat per entry.
+     * Returns whether publishes use this route. If they do, a follower can acknowledge a publish only after it learns
+     * of the commit. The leader therefore notifies followers of each commit immediately, which costs one heartbeat per
+     * entry.
      */
     default boolean carriesMessages() {
         return true;

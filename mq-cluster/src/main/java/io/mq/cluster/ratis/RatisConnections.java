@@ -17,7 +17,7 @@ public final class RatisConnections {
     private final RatisNode node;
     private final String shard;
 
-    /** @param shard the shard to which the connection-opening requests are addressed */
+    /** @param shard the shard named in the dummy requests that open connections */
     public RatisConnections(RatisNode node, String shard) {
         this.node = node;
         this.shard = shard;
@@ -26,7 +26,7 @@ public final class RatisConnections {
     /** Makes Ratis reconnect immediately to a replica that has returned, instead of waiting for its backoff. */
     public void reconnect(String peerId) {
         // Ratis waits 3 s for each of two old connections to close cleanly, which never happens after a network
-        // partition. It skips the wait if the thread is interrupted.
+        // partition. Interrupt this thread, which makes Ratis skip the wait.
         Thread.currentThread().interrupt();
         try {
             node.server()

@@ -20,7 +20,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** One shard's Raft log, implemented by a division of the node's Ratis server. */
+/** One shard's Raft log, implemented by a division (Raft group member) of the node's Ratis server. */
 final class RatisLog implements RaftLog {
 
     /** How long proposals wait for a leader before they are rejected. This is long enough for an election. */
@@ -108,8 +108,8 @@ final class RatisLog implements RaftLog {
     }
 
     /**
-     * Returns the shard's leader, waiting for an election if necessary. All proposals share one {@link #LEADERLESS_MAX}
-     * wait, after which the result is empty.
+     * Returns the shard's leader, waiting for an election if necessary. Returns empty once no leader has been known for
+     * {@link #LEADERLESS_MAX}. That time does not restart with each proposal.
      */
     private Optional<String> leader(ProposalRoute to) {
         Optional<String> leader = to.leader();
@@ -170,8 +170,8 @@ final class RatisLog implements RaftLog {
             checkpoint.retainAfter(retention.release(
                     through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
             long last = division.getRaftLog().getNextIndex() - 1;
-            // Ratis rejects this while the log opens or closes, or during a snapshot installation. The next checkpoint
-            // retries.
+            // Ratis rejects the snapshot request while the log opens or closes, or during a snapshot installation. The
+            // next checkpoint retries.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
                     .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
@@ -189,7 +189,7 @@ final class RatisLog implements RaftLog {
     @Override
     public void leave() {
         closing();
-        // Closing waits for the Ratis threads, and the caller may be one of them.
+        // Close on a new thread, because closing waits for the Ratis threads and the caller may be one of them.
         Thread closing = new Thread(this::closeDivision, "mq-leave-" + shard);
         closing.setDaemon(true);
         closing.start();

@@ -279,8 +279,8 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Calls the shard's division directly. The server would pass the request to another thread and wait for that
-     * thread.
+     * Calls the shard's Ratis division directly. Calling the Ratis server instead would pass the request to another
+     * thread and wait for that thread.
      */
     private static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
         try {
@@ -292,8 +292,8 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Returns whether the leader rejected the request because of a brief pause. Such a rejection is immediate, so a
-     * pending request was accepted.
+     * Returns whether the leader rejected the request because it was just elected or is transferring leadership. Such a
+     * rejection is immediate, so this returns false while the reply is pending.
      */
     private static boolean isPausing(CompletableFuture<RaftClientReply> reply) {
         return reply.isDone()

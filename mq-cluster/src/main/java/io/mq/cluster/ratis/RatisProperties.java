@@ -23,8 +23,8 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProperties {
 
     /**
-     * The combined size of the open segments of all Raft logs. Ratis keeps open segments on the heap. With 4 MiB of
-     * small entries, each GC would copy many objects that live for half a minute, and those objects would fill the old
+     * The combined size of the open segments of all Raft logs. Ratis keeps open segments on the heap. A size of 4 MiB
+     * would be too large: many small entries would stay there for half a minute, be copied by each GC, and fill the old
      * generation.
      */
     private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
@@ -81,9 +81,10 @@ final class RatisProperties {
 
     /** Limits Ratis's memory use. With the defaults, a node with four shards exhausts a 512 MB heap. */
     private static void sizes(RaftProperties properties, int shards) {
-        // A follower that is catching up holds all outstanding appends in memory, but writes them sequentially anyway.
+        // Allow few outstanding appends. A follower that is catching up holds all of them in memory, and gains nothing
+        // from more because it writes them one at a time.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
-        // The default policy stops pausing between retries after a thousand failures.
+        // Ratis's default retry policy retries without any pause after a thousand failures.
         Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,20, 1s,1000000000");
         // Ratis caches the newest segments, and rereads older segments when a follower needs them.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(FILE_BYTES_MIN, FILES_BYTES / shards)));
@@ -93,7 +94,8 @@ final class RatisProperties {
         // Otherwise Ratis would keep payloads in memory for as long as their segment is cached.
         Log.StateMachineData.setCachingEnabled(properties, true);
         // By default, Ratis writes, fsyncs and replicates an extra entry for each commit, so that a node without a
-        // quorum knows the commit index. In mq such a node serves no requests.
+        // quorum knows the commit index. mq does not need that entry, because a node without a quorum serves no
+        // requests.
         Log.setLogMetadataEnabled(properties, false);
     }
 
@@ -122,8 +124,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
-        // By default, one absent replica prevents all others from purging. LogRetention decides what followers need
-        // instead.
+        // By default, one absent replica prevents all others from purging. In mq, LogRetention decides which entries to
+        // keep for followers.
         Log.setPurgeUptoSnapshotIndex(properties, true);
     }
 }

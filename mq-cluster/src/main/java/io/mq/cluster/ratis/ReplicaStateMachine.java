@@ -55,7 +55,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      *
      * @param events receives the log's events
      * @param sent the proposals forwarded to leaders on other nodes
-     * @param isAwaitedElsewhere whether clients may be waiting for commits at followers
+     * @param isAwaitedElsewhere whether clients connected to followers may be waiting for commits
      * @param termsFile the file of the {@link TermHistory}
      * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
@@ -286,7 +286,8 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     /**
-     * {@inheritDoc} Only reports an existing checkpoint. Ratis calls this on the apply thread, and then purges the log.
+     * {@inheritDoc} Writes no snapshot, and only reports the position of an existing checkpoint. Ratis calls this on
+     * the apply thread, and then purges the log.
      */
     @Override
     public long takeSnapshot() {
@@ -325,8 +326,9 @@ final class ReplicaStateMachine extends BaseStateMachine
     /**
      * {@inheritDoc}
      *
-     * <p>On a leader, this returns the position just before the log's first entry. The log appender uses that position
-     * as the previous entry for a follower whose log ends there, and stops permanently if it gets any other position.
+     * <p>On a leader, this returns the position just before the log's first entry. If a follower's log ends there,
+     * Ratis's log appender names that position as the previous entry in its next append. Given any other position, the
+     * appender stops permanently.
      */
     @Override
     public SnapshotInfo getLatestSnapshot() {
@@ -409,7 +411,8 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     /**
      * Records a fetched snapshot and returns its position. Returns null if the replica's own log has reached that
-     * position in the meantime. In that case no checkpoint may cover those entries, so Ratis must not purge them.
+     * position in the meantime. In that case the entries up to that position might not be in any local checkpoint, so
+     * Ratis must not purge them.
      */
     private TermIndex fetched(LogPosition position) {
         if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {
@@ -427,9 +430,9 @@ final class ReplicaStateMachine extends BaseStateMachine
     /**
      * {@inheritDoc}
      *
-     * <p>If Ratis closes only this log, the replica started an election and the other replicas responded that it is not
-     * a voter. It may have been demoted or removed while it was absent. It learns its role from the leader after the
-     * log is reopened.
+     * <p>Ratis closes a single log, rather than the whole server, when the replica starts an election and the other
+     * replicas respond that it is not a voter. The replica may have been demoted or removed while it was absent. It
+     * learns its role from the leader after the log is reopened.
      */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
@@ -456,7 +459,8 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void pause() {
         installation.end();
-        // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Reopening deletes such a log.
+        // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Report a conflict as a failure,
+        // so that the log is reopened. Reopening deletes the conflicting log.
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
         if (logged != null && !logged.equals(installed)) {

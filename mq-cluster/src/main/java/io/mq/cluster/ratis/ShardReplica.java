@@ -97,9 +97,9 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns whether this replica is configured as an observer but still runs as a voter. It would then start an
-     * election when the leader fails, and be rejected. Ratis can promote a running observer, but applies a demotion
-     * only when it opens the log.
+     * Returns whether this replica is configured as an observer but still runs as a voter. This happens because Ratis
+     * applies a demotion only when it opens the log, although it can promote a running observer. If the leader failed,
+     * such a replica would start an election and be rejected.
      */
     boolean isObserverByNameOnly() {
         try {
@@ -118,8 +118,8 @@ public final class ShardReplica {
 
     /**
      * Returns whether this replica is configured as a voter, but Ratis is still waiting for the leader to confirm that
-     * it has caught up. This is normal for a moment. However, a leader never sends the confirmation to a replica that
-     * was added as an observer.
+     * the replica has caught up. The wait is normally brief. However, a replica that was added as an observer never
+     * gets the confirmation, and cannot vote until its log is reopened.
      */
     public boolean isVoterByNameOnly() {
         try {

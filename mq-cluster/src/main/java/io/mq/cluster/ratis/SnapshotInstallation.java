@@ -5,9 +5,9 @@ import java.time.Duration;
 /**
  * Tracks a follower's progress in installing a snapshot from the leader.
  *
- * <p>Once a leader has requested an installation, Ratis 3.2.2 rejects all appends. It notices that the snapshot is
- * installed only when a leader repeats the request. A leader that can serve the follower from its log never repeats the
- * request, so the follower must detect this case and reopen its log.
+ * <p>Once a leader has requested an installation, Ratis 3.2.2 rejects all appends. Ratis notices that the snapshot is
+ * installed only when a leader repeats the request. A leader that can send the missing entries from its own log never
+ * repeats the request, so the follower must detect this case and reopen its log.
  *
  * <p>Thread-safe.
  */

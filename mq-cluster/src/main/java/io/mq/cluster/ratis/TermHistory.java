@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 final class TermHistory {
 
     /**
-     * The number of terms to keep. Only terms with a committed entry count, so no follower can be this many terms
-     * behind.
+     * The number of terms to keep. A term is recorded only if it has a committed entry, so in practice no follower is
+     * this many terms behind.
      */
     private static final int TERMS_MAX = 1_000;
 

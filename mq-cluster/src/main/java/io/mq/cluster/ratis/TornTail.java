@@ -63,8 +63,8 @@ final class TornTail {
     }
 
     /**
-     * Returns whether a valid entry follows the invalid frame. The index is checked first, so that user data rarely
-     * causes a checksum computation.
+     * Returns whether a valid entry follows the invalid frame. At each candidate position, the log index is checked
+     * before the checksum, so that scanning user data rarely computes a checksum.
      */
     private boolean isFollowed() {
         int last = frames.lastByteSet();

@@ -28,8 +28,8 @@ import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Orders the requests that one follower's Raft log receives. Ratis 3.2.2 validates and accepts an append, but writes it
- * later on the common pool. Until then it validates other requests against a log that is about to change. This class
- * therefore enforces these rules (docs/decisions/0013):
+ * later on the common pool. Until that write, Ratis validates other requests against a log that is about to change.
+ * This class therefore enforces these rules (docs/decisions/0013):
  *
  * <ul>
  *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to
@@ -128,8 +128,8 @@ public final class AppendSequencer {
     }
 
     /**
-     * Caps the commit index at the request's last entry. If a request has no previous entry, Ratis would commit one
-     * index further, where the log may hold an obsolete entry.
+     * Caps the commit index at the request's last entry. Without the cap, a request that names no previous entry makes
+     * Ratis commit one index beyond the request. The log may hold an obsolete entry at that index.
      */
     private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
         long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
@@ -139,9 +139,10 @@ public final class AppendSequencer {
     }
 
     /**
-     * Passes a heartbeat to Ratis, without its commit index if an append is unfinished. Ratis would match the heartbeat
-     * against an accepted entry, but commit the entry that is on disk at that index. That may be an obsolete entry of
-     * an earlier term. A heartbeat must never wait, or the leader would step down.
+     * Passes a heartbeat to Ratis immediately, because the leader would step down if heartbeats waited. While an append
+     * is unfinished, the heartbeat's commit index is removed. Otherwise Ratis would validate the heartbeat against an
+     * entry that is accepted but not yet written, and then commit the entry that is on disk at the same index. The
+     * entry on disk may be an obsolete entry of an earlier term.
      */
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
@@ -184,7 +185,8 @@ public final class AppendSequencer {
     }
 
     /**
-     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot, and never replies to them.
+     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot, and never replies to the
+     * dropped appends.
      */
     void snapshotInstalled() {
         List<Append> dropped = new ArrayList<>();

@@ -20,8 +20,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 final class ChunkedEntrySender {
 
     /**
-     * A suffix for the recipient's peer id on chunk requests. It makes version 0.2.0, which does not support chunks,
-     * reject them as misaddressed.
+     * The suffix that chunk requests add to the recipient's peer id. Version 0.2.0 does not support chunks, and the
+     * suffix makes that version reject such requests as misaddressed.
      */
     private static final ByteString IN_PIECES = ByteString.copyFromUtf8("/pieces");
 

@@ -27,10 +27,10 @@ import org.apache.ratis.util.ProtoUtils;
  * Wraps the Ratis server to guard it against requests from other nodes. The wrapper
  * {@linkplain AppendSequencer orders appends}, and rejects requests while a log is opening or closing.
  *
- * <p>It also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that has lost
- * its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id until it is
- * replaced. If the new replica accepted those requests, it would start an election before it is a voter, be rejected,
- * and shut down.
+ * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that
+ * has lost its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id
+ * until the new replica has replaced the old one in the Raft group. If the new replica accepted those requests, it
+ * would start an election before it is a voter, be rejected, and shut down.
  */
 public final class GuardedServer {
 

@@ -31,7 +31,8 @@ public final class Payloads {
 
     /**
      * The ratio of a payload's size to its padding. Ratis purges only whole segments, and a payload is kept as long as
-     * its entry. Without padding, one segment could keep gigabytes of payloads on disk.
+     * its entry. Padding makes segments fill up sooner. Without it, one segment could keep gigabytes of payloads on
+     * disk.
      */
     private static final int BALLAST_DIVISOR = 32;
 

@@ -4,8 +4,8 @@ package io.mq.cluster.ratisfixes;
  * The state machine's hooks for {@link RetryingAppender} and {@link GuardedServer}.
  *
  * <p>The hooks let a leader notify followers of a commit immediately. Ratis alone would wait for the next entry or
- * heartbeat, which delays clients that are waiting at a follower. They also control when requests from other replicas
- * are accepted.
+ * heartbeat, which delays clients that are waiting at a follower. The hooks also control when requests from other
+ * replicas are accepted.
  */
 public interface ReplicationHooks {
 
@@ -16,8 +16,8 @@ public interface ReplicationHooks {
     void followingEnds(Runnable wake);
 
     /**
-     * Returns whether requests from other replicas are accepted. They keep sending while the log is reopened, and Ratis
-     * 3.2.2 fails to open a log that receives a request at that time.
+     * Returns whether requests from other replicas are accepted. Requests must be rejected while the log is being
+     * reopened, because Ratis 3.2.2 fails to open a log that receives a request at that time.
      */
     boolean isTakingRequests();
 

@@ -47,8 +47,8 @@ final class RetryingAppender extends GrpcLogAppender {
     private static final int FAILURES_MAX = 100;
 
     /**
-     * How long entries may be unacknowledged, with no request pending, before they are resent. The delay allows for
-     * replies that are still being processed.
+     * How long to wait before resending entries that are unacknowledged although no request is pending. The delay
+     * allows for replies that are still being processed.
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -88,9 +88,10 @@ final class RetryingAppender extends GrpcLogAppender {
     /**
      * {@inheritDoc}
      *
-     * <p>Omits the Raft configuration from most repeats of this request, which is resent while the follower fetches a
-     * snapshot. Each time the follower receives a configuration, it briefly has none. If it starts an election at that
-     * moment, it concludes that it was removed and shuts down.
+     * <p>Ratis repeats this request while the follower fetches a snapshot. Whenever the request carries the Raft
+     * configuration, the follower replaces its own configuration and briefly has none. If the follower starts an
+     * election at that moment, it concludes that it was removed and shuts down. Most repeats therefore omit the
+     * configuration.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
@@ -190,7 +191,8 @@ final class RetryingAppender extends GrpcLogAppender {
     /** Sends the commit index to the follower now. An unresponsive follower gets the index after it replies again. */
     private void notifyImmediately() {
         boolean isThere = answeredMillisAgo() < ANSWERING_MILLIS;
-        // An append carries the commit index anyway, and a concurrent heartbeat would not advance it.
+        // Send no heartbeat if an append is pending. The append carries the commit index anyway, and the follower
+        // ignores a heartbeat's commit index during an append.
         if (isThere && !hasPendingDataRequests() && !hasAppendEntries()) {
             triggerHeartbeat();
         }

@@ -95,7 +95,7 @@ class JGroupsPeersTest {
         }
     }
 
-    /** Chooses ports whose next port is also free at this moment. */
+    /** Chooses one port per node, such that both the port and the port after it are free at this moment. */
     private void choosePorts(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
@@ -251,7 +251,10 @@ class JGroupsPeersTest {
         awaitNodes(first, "n0", "n1");
     }
 
-    /** Version 0.2.0 has no feature levels, so it can only report that it does not understand the message. */
+    /**
+     * Version 0.2.0 has no feature levels, so the old node can only log that it does not understand the newer node's
+     * response.
+     */
     @Test
     void nodeBelowTheFeatureLevelIsNamedInBothLogsAndKnowsWhoIsThere() throws IOException {
         choosePorts(2);

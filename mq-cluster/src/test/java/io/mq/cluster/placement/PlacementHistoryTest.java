@@ -121,8 +121,8 @@ class PlacementHistoryTest {
     }
 
     /**
-     * Computes a minimum-cost flow, by raising each node's capacity by one and checking whether another shard can be
-     * assigned.
+     * Returns the lowest possible sum of the nodes' squared leader counts. Computes a minimum-cost flow: each shard in
+     * turn adds its load to the least loaded node that a chain of moves can reach.
      */
     private long leastSumOfSquares() {
         List<ShardReplicas> placeable = shards.values().stream()

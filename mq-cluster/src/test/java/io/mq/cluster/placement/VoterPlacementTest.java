@@ -150,7 +150,8 @@ class VoterPlacementTest {
                 nodes.forEach(node -> votes.put(node, 0));
                 shards.values().forEach(shard -> shard.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
                 int most = Collections.max(votes.values());
-                // A leader always remains a voter. The coordinator balances leaders separately.
+                // A leader is never demoted, so unevenly placed leaders can leave the voters uneven. The coordinator
+                // balances leaders separately.
                 assertThat(most - Collections.min(votes.values()))
                         .as("%s", shards)
                         .isLessThanOrEqualTo(Math.max(1, mostLed()));

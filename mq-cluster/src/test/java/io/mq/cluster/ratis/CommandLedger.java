@@ -20,7 +20,7 @@ final class CommandLedger {
     /** Commands that must never be applied. Guarded by {@code this}. */
     private final Set<String> refused = new HashSet<>();
 
-    /** Commands with no result, or with a result that a journal must not return. Guarded by {@code this}. */
+    /** Commands that got no result, or a result that the journal's contract forbids. Guarded by {@code this}. */
     private final List<String> unexpected = new ArrayList<>();
 
     synchronized void acknowledge(String producer, String command) {

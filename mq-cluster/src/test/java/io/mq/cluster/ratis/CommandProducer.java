@@ -26,7 +26,7 @@ final class CommandProducer extends Thread {
     /** Large payloads are rare, because the state machines keep all of them in memory. */
     private static final int LARGE_ONE_IN = 30;
 
-    /** Far longer than an isolated leader takes to step down. */
+    /** The timeout for a command's result. It is far longer than an isolated leader takes to step down. */
     private static final int ANSWER_SECONDS_MAX = 40;
 
     private final String producer;

@@ -50,7 +50,7 @@ final class FsyncGate implements StateMachine.DataApi {
         arrivals.acquireUninterruptibly();
     }
 
-    /** Returns whether an fsync is blocked at the gate, which implies that none is running. */
+    /** Returns whether an fsync is blocked at the gate, which implies that no fsync is running. */
     synchronized boolean isHolding() {
         return waiting > 0;
     }

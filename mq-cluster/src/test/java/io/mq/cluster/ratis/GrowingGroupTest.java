@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests a Raft log that starts at a standalone node's checkpoint, which other nodes fetch before they join. */
+/**
+ * Tests a cluster that grows from a standalone node. The Raft log starts at that node's checkpoint, and other nodes
+ * fetch the checkpoint before they join.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class GrowingGroupTest {
@@ -147,7 +150,7 @@ class GrowingGroupTest {
         slow.taking = Duration.ofSeconds(4);
         Replica next = group.startInPlaceOf("c.1", "c.2", slow);
         next.shard().await();
-        // A node does this when a peer becomes reachable again.
+        // In production, a node reconnects like this when a peer becomes reachable again.
         first.reconnect("c.1");
         assertThat(first.membership().add("c.2", next.node().self().getAddress(), Optional.of("c.1"), 3))
                 .succeedsWithin(SOON);

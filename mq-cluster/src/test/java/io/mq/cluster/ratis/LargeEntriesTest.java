@@ -129,7 +129,10 @@ class LargeEntriesTest {
         assertThat(follower.content(placeholder)).isEqualTo(LARGE);
     }
 
-    /** Once the content is stored, its placeholder can become durable at any moment. */
+    /**
+     * Stored content must already be durable, because its placeholder in the Raft log can become durable at any moment
+     * afterwards.
+     */
     @Test
     void whatIsKeptSurvivesAPowerCut() throws IOException {
         LogEntryProto placeholder = kept(1);
@@ -162,7 +165,10 @@ class LargeEntriesTest {
         assertThat(entries.bytes()).isEqualTo(LARGE.size());
     }
 
-    /** After a restart the files' indexes are unknown, but none exceeds the log's last index at that time. */
+    /**
+     * After a restart, the log index of each large-entry file is unknown. However, no such index exceeds the log's last
+     * index at the restart.
+     */
     @Test
     void whatIsFoundIsDeletedOnceTheLogOfThenIsForgotten() throws IOException {
         kept(1);

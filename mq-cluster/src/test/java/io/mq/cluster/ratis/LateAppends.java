@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Simulates a slow common pool for one replica. Ratis chains a follower's appends on that pool, and this class inserts
  * a future into the chain. Blocking the pool itself would delay every test in the process, and would have no effect on
- * two cores, where the JDK does not use it.
+ * two cores, where the JDK does not use the common pool.
  */
 final class LateAppends {
 

@@ -159,7 +159,10 @@ class LateAppendsTest {
         assertThat(follower.machine().applied()).containsExactly("obsolete", "committed", "committed");
     }
 
-    /** Otherwise the old leader could commit the entry with this follower's reply, while the new leader lacks it. */
+    /**
+     * If the follower voted first, the old leader could commit the entry with this follower's reply, although the new
+     * leader lacks the entry.
+     */
     @Test
     void followerTakesNoPartInAnElectionBeforeItsLogHasWhatItWillAcknowledge() throws IOException {
         LateAppends.holdUntil(follower, pool);

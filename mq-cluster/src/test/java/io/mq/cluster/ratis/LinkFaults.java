@@ -19,7 +19,10 @@ final class LinkFaults {
 
     private static final Map<Link, LinkFault> FAULTS = new ConcurrentHashMap<>();
 
-    /** The faults of responses to a leader, by responding node. The node has already processed the request. */
+    /**
+     * The faults to inject into responses to a leader, keyed by the responding node. Such a fault occurs after that
+     * node has processed the request.
+     */
     private static final Map<String, LinkFault> ANSWERS = new ConcurrentHashMap<>();
 
     private record Link(String from, String to) {}
@@ -69,7 +72,10 @@ final class LinkFaults {
         });
     }
 
-    /** Returns null for a vote request, whose arguments do not include the request. */
+    /**
+     * Returns the request among the intercepted arguments. Returns null for a vote, because its arguments do not
+     * include the request.
+     */
     private static Object requestIn(Object[] message) {
         return message.length < 2 ? null : message[1];
     }

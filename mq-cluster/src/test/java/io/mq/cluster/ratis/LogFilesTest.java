@@ -200,13 +200,16 @@ class LogFilesTest {
         for (int position = entries.get(0); position < fromTheEnd(1); position++) {
             assertRefused(flipped(upTo(log.length), position), position);
             assertRefused(flipped(log, position), position);
-            // This bit makes the length of a short entry point past the end.
+            // Flipping this bit in the length field makes a short entry appear to extend past the end.
             assertRefused(flipped(upTo(log.length), position, 0x80), position);
             assertRefused(flipped(log, position, 0x80), position);
         }
     }
 
-    /** A complete entry may have been acknowledged. The test skips an entry whose end looks like a torn write. */
+    /**
+     * A complete entry may have been acknowledged, so recovery must not truncate it. The test is skipped if the entry
+     * ends in a zero byte, which looks like a torn write.
+     */
     @Test
     void flippedBitOfTheLastEntryIsRefused() {
         int end = endOf(LONG);

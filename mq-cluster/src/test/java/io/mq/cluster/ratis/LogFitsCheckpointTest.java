@@ -24,7 +24,7 @@ class LogFitsCheckpointTest {
 
     private final Disk disk = new NioDisk();
 
-    /** Only the file's name and the beginning of its first entry are read. */
+    /** Creates a minimal segment file. Recovery reads only the file's name and the beginning of its first entry. */
     private void file(long first, long last, long term) throws IOException {
         try (OutputStream out = Files.newOutputStream(current.resolve("log_%d-%d".formatted(first, last)))) {
             out.write("RaftLog1".getBytes(StandardCharsets.US_ASCII));
@@ -61,7 +61,7 @@ class LogFitsCheckpointTest {
         assertThat(remaining()).isEmpty();
     }
 
-    /** The replica may have acknowledged these entries. */
+    /** The entries after the checkpoint must stay, because the replica may have acknowledged them. */
     @Test
     void entriesThatALeaderHasAppendedToSuchALogStay() throws IOException {
         file(20, 25, 2);

@@ -156,7 +156,10 @@ class ObserverTest {
         assertThat(again.shard().status().voters()).contains("d").doesNotContain(other.id());
     }
 
-    /** Ratis alone would not let this replica vote, and no leader can be elected here without its vote. */
+    /**
+     * Ratis does not let the promoted replica vote until its log is reopened. In this test, no leader can be elected
+     * without that vote.
+     */
     @Test
     void votesWhereItWasGivenTheVoteBeforeItWasOpenedAsAnObserver() throws IOException {
         Replica late = group.start("e");

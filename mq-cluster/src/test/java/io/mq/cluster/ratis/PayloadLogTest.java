@@ -87,7 +87,7 @@ class PayloadLogTest {
         assertThat(log.bytes()).isEqualTo(2 * PAYLOAD_BYTES);
     }
 
-    /** The trace creates, overwrites and deletes files. */
+    /** The tested operations include creating, overwriting and deleting files. */
     @Test
     void powerCutAtAnyOperationLeavesWhatWasAnswered() throws IOException {
         Random random = new Random(31);
@@ -171,7 +171,10 @@ class PayloadLogTest {
         assertHas(open(disk), 8, 8);
     }
 
-    /** Encryption is enabled by a restart, and no earlier plaintext may remain. */
+    /**
+     * A restart may enable encryption. Files from before the restart may contain plaintext, so they must not stay in
+     * use.
+     */
     @Test
     void filesOfAnEarlierProcessAreNeitherAddedToNorUsedAgain() throws IOException {
         append(1, 1);

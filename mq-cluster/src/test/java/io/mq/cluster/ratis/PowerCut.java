@@ -37,7 +37,7 @@ final class PowerCut {
                 copy(files, cut.image);
                 return cut;
             } catch (NoSuchFileException e) {
-                // A small file was being replaced.
+                // Ratis was replacing a small file during the copy, so discard the copy.
                 delete(cut.image);
             }
         }
@@ -60,7 +60,7 @@ final class PowerCut {
         return 0;
     }
 
-    /** Uses a prefix of the last entry as the torn write, because it has a valid format. */
+    /** Simulates a torn write by appending a prefix of the last entry, because those bytes have a valid format. */
     private static int tear(Path file, Random random) throws IOException {
         byte[] content = Files.readAllBytes(file);
         SegmentFrames frames = new SegmentFrames(content);

@@ -22,7 +22,7 @@ class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private int journals;
 
-    /** Each attempt needs an election. */
+    /** Few attempts are made, because each attempt needs an election. */
     @Override
     protected int closingAttempts() {
         return 4;

@@ -36,13 +36,13 @@ class RatisPropertiesTest {
         assertThat(Log.forceSyncNum(properties)).isPositive();
     }
 
-    /** Otherwise a power failure could leave an entry without its payload. */
+    /** If an entry were written first, a power failure could leave the entry without its payload. */
     @Test
     void noEntryIsWrittenBeforeItsPayloadIsForced() {
         assertThat(Log.StateMachineData.sync(properties)).isTrue();
     }
 
-    /** Otherwise the required heap would grow with the number of shards. */
+    /** If each shard had its own allowance, the required heap would grow with the number of shards. */
     @Test
     void shardsShareWhatLogsKeepInMemory() {
         assertThat(16 * Log.segmentCacheSizeMax(properties(16)).getSize())

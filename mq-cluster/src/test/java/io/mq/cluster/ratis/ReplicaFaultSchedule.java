@@ -144,7 +144,7 @@ final class ReplicaFaultSchedule {
     // --- steps ---
 
     private void take(Step step) throws IOException {
-        // Always draw these values, so that later steps do not depend on the observed state.
+        // Draw these random values even if the step does not use them, so that later steps depend only on the seed.
         String one = ids.get(random.nextInt(ids.size()));
         String other = ids.get((ids.indexOf(one) + 1 + random.nextInt(ids.size() - 1)) % ids.size());
         int delayMillisMax = 1 << random.nextInt(10);
@@ -292,7 +292,8 @@ final class ReplicaFaultSchedule {
             int torn = cut.getValue().restoreTorn(own);
             note("  %s has torn %d bytes", cut.getKey(), torn);
         }
-        // The links were cut to hide the replicas' last actions from the others. This also undoes earlier cuts.
+        // The links were cut to hide these replicas' last actions from the other replicas. Restoring the links also
+        // undoes cuts made by earlier steps.
         well.forEach(each -> ids.forEach(other -> {
             LinkFaults.restore(each.id(), other);
             LinkFaults.restore(other, each.id());
@@ -327,7 +328,10 @@ final class ReplicaFaultSchedule {
         startWhatHasFailed();
     }
 
-    /** An operation that was in flight can still fail a log. That replica is restarted, as an operator would do. */
+    /**
+     * Waits for progress after recovery. An operation that was in flight during a fault can still make a replica's log
+     * fail. That replica is restarted, as an operator would do.
+     */
     private void awaitProgress() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).until(() -> {
             startWhatHasFailed();
@@ -366,7 +370,7 @@ final class ReplicaFaultSchedule {
 
     private void awaitAgreement() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
-            // A replica with failing fsyncs may have had nothing to fsync until now.
+            // A replica whose fsyncs were set to fail may have failed only now, if it had nothing to fsync earlier.
             startWhatHasFailed();
             reopenWhereDue();
             assertThat(group.running().stream()

@@ -42,12 +42,12 @@ final class ReplicaGroup implements Closeable {
     /** Too large for the segment files under {@link #CONFIG}, so that followers receive the entry in chunks. */
     static final int LARGE_ENTRY_BYTES = Payloads.BYTES_MAX + 1;
 
-    /** Permits such entries in the journal, as if a node with a higher limit had proposed them. */
+    /** Permits large, chunked entries in the journal, as if a node with a higher limit had proposed them. */
     private static final RaftJournalConfig WITH_LARGE_ENTRIES = new RaftJournalConfig(4 << 20, 64 << 10, 16 << 20, 4);
 
     /**
-     * Tests rely on a stable leader, which steps down after twice this time without a response. The default is too
-     * short when other tests share the CPUs.
+     * Tests rely on a stable leader, and a leader steps down if it gets no response for twice this time. The default is
+     * too short when other tests share the CPUs.
      */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -55,7 +55,10 @@ final class ReplicaGroup implements Closeable {
 
     private static final AtomicInteger GROUPS = new AtomicInteger();
 
-    /** Ratis keeps process-wide metrics by peer and group, which the groups of concurrent tests must not share. */
+    /**
+     * Each group has its own cluster id. Ratis keys its process-wide metrics by peer and group, and concurrent tests
+     * must not share those metrics.
+     */
     private final UUID cluster = UUID.randomUUID();
 
     private final Path directory;
@@ -90,7 +93,8 @@ final class ReplicaGroup implements Closeable {
         }
 
         /**
-         * Returns the persisted term. It can lag the term in memory, but not a term that was sent to other replicas.
+         * Returns the persisted term. It can be lower than the term in memory, but never lower than a term that was
+         * sent to other replicas.
          */
         long termOnDisk() {
             try {
@@ -346,8 +350,9 @@ final class ReplicaGroup implements Closeable {
     }
 
     /**
-     * Stops a member without notifying the others. A failed log has a thread that exits later, and that would truncate
-     * what the restarted member appends. In that case the restarted member gets a copy of the files.
+     * Stops a member without notifying the others. If the member's log has failed, a Ratis thread outlives the stop and
+     * could truncate what the member appends after a restart. The files are then replaced with copies, which that
+     * thread does not have open.
      */
     void stop(Replica replica) {
         boolean hasFailed = !replica.journal().isHealthy();

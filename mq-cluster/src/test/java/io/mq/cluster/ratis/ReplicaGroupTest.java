@@ -170,13 +170,14 @@ class ReplicaGroupTest {
     }
 
     /**
-     * The replica had no checkpoint when it reopened its log, and receives no commit index before its first checkpoint.
+     * The replica reopens its log without a checkpoint. It then takes its first checkpoint before it has received a
+     * commit index.
      */
     @Test
     void replicaGoesOnThatTakesACheckpointRightAfterReopeningItsLog() throws IOException {
         Replica follower = group.leader();
         submit(follower, "in the first file");
-        // A new term begins a new file, so that the first can be purged.
+        // A new term begins a new file, so that the first file can be purged.
         Replica leader = group.othersThan(follower).get(0);
         group.handOverTo(leader);
         submit(leader, "in the second");
@@ -196,7 +197,8 @@ class ReplicaGroupTest {
                 .getStorageDir()
                 .getCurrentDir()
                 .toPath();
-        // Ratis deletes a purged file after it has moved the log's start, and not at all if it is stopped in between.
+        // Also wait for the purged file to be deleted. Ratis first advances the log's start index, and never deletes
+        // the file if it is stopped before the deletion.
         await().atMost(SOON).until(() -> {
             follower.journal().release(checkpoint);
             return follower.division().getRaftLog().getStartIndex() > 0
@@ -246,14 +248,17 @@ class ReplicaGroupTest {
         group.awaitAgreement("meanwhile");
     }
 
-    /** The leader has no further entry to send, whose response would show that the followers have this one. */
+    /**
+     * Normally the response to a later entry would show that the followers have this entry. In this test, there is no
+     * later entry.
+     */
     @Test
     void entryWhoseAnswersAreLostIsCommittedAllTheSame() throws IOException {
         Replica leader = group.leader();
         submit(leader, "answered");
         group.awaitAgreement("answered");
         LogEnd before = leader.shard().status().end();
-        // The followers respond when their gates open, on connections that the leader has closed by then.
+        // Block the followers' fsyncs, so that they respond only after the leader has closed their connections.
         group.othersThan(leader).forEach(each -> each.gate().shut());
         CompletableFuture<?> unanswered = leader.journal().submit(command("unanswered"));
         for (Replica each : group.running()) {
@@ -315,7 +320,7 @@ class ReplicaGroupTest {
         group.awaitAgreement("later");
     }
 
-    /** Otherwise the leader would keep rereading the entries while the follower is down. */
+    /** If the leader kept sending, it would reread the entries from its log for as long as the follower is down. */
     @Test
     void aFollowerThatIsGoneIsSentNoEntries() throws InterruptedException {
         Replica leader = group.leader();
@@ -355,7 +360,7 @@ class ReplicaGroupTest {
     void replicaWhoseLogFailsLeavesAndTheOthersGoOn() {
         Replica failing = group.leader();
         submit(failing, "before");
-        // Otherwise an internal Ratis entry would fail first.
+        // Wait for Ratis's internal entries, so that the failure hits the test's command and not one of those entries.
         failing.awaitQuiet();
         failing.gate().breakDown();
         assertThat(refusal(failing.journal().submit(command("doubtful"))).reason())

@@ -260,7 +260,7 @@ class ReplicaSafetyTest {
         channel.shutdownNow();
     }
 
-    /** After one failed append, Ratis fails every later append with the same error. */
+    /** After one failed append, Ratis fails every later append with the same error until the log is reopened. */
     @Test
     void aFollowerThatCouldNotAppendOnceIsOpenedAgainAndCatchesUp() throws IOException {
         Replica leader = group.leader();
@@ -308,7 +308,7 @@ class ReplicaSafetyTest {
 
             @Override
             public void onError(Throwable failure) {
-                // The test detects this by the missing replies.
+                // The test detects a stream error by the missing replies.
             }
 
             @Override

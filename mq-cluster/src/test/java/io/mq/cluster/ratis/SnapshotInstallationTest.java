@@ -26,7 +26,7 @@ class SnapshotInstallationTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** Two heartbeats. */
+    /** The duration of two heartbeat intervals. */
     private static final Duration A_WHILE = ReplicaGroup.ELECTION_TIMEOUT;
 
     @TempDir

@@ -268,7 +268,7 @@ class AppendSequencerTest {
         await().atMost(SOON).until(() -> passed.size() == 3);
     }
 
-    /** The next request may be the one that advances the commit index. */
+    /** Uncommitted entries must not block the next append, because that append may be needed to commit them. */
     @Test
     void whatIsNotCommittedIsInNothingsWay() throws IOException {
         committed = 1;

@@ -115,9 +115,9 @@ final class DerbyDatabase implements Closeable {
     }
 
     /**
-     * Runs the work in one transaction. The changes are durable if this method returns, and rolled back if it throws.
-     * A failure shuts the database down, so that the next transaction boots it again. Otherwise Derby would stay
-     * read-only after the cause is gone.
+     * Runs the work in one transaction. The changes are durable if this method returns, and rolled back if it throws. A
+     * failure shuts the database down, so that the next transaction boots it again. Otherwise Derby would stay
+     * read-only even after the cause of the failure is gone.
      */
     <T> T transact(Transaction<T> work) throws SQLException, IOException {
         try (Connection connection = source.getConnection()) {

@@ -32,8 +32,8 @@ final class DerbyFailures {
     private DerbyFailures() {}
 
     /**
-     * Attributes any failure of Derby on a full disk to the disk. Derby may swallow ENOSPC and fail later with an error
-     * that looks like damage. Real damage is reported once there is space again.
+     * Reports any Derby failure as a full disk if the disk is full. Derby may swallow ENOSPC and fail later with an
+     * error that looks like corruption. Real corruption is reported once there is space again.
      */
     static void throwIfDiskFull(Path database, Exception failure) throws DiskFullException {
         if (failure instanceof SQLException

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
- * Finds damage in the pages that loading a checkpoint does not read but a later save may need: indexes, system tables
- * and free pages.
+ * Finds damage in indexes, system tables and free pages. Loading a checkpoint does not read these pages, but a later
+ * save may need them.
  *
  * <p>Derby's own check is too slow for every start and skips free pages, so this class verifies the checksums in the
  * files. Each table and index is one file of equally sized pages. A page begins with a 4-byte format id, and its
@@ -28,7 +28,10 @@ final class DerbyIntegrity {
     private static final String FILES =
             "SELECT tableid, conglomeratename, isindex, conglomeratenumber FROM sys.sysconglomerates";
 
-    /** Opens the file of every table and index, and verifies its first page, which has a different layout. */
+    /**
+     * Queries the size of every table and index. As a side effect, Derby opens each file and verifies its first page,
+     * whose layout differs from that of the other pages.
+     */
     private static final String SIZES = """
             SELECT tableid, conglomeratename, isindex, pagesize, numallocatedpages, numfreepages
             FROM TABLE (SYSCS_DIAG.SPACE_TABLE()) sizes""";
@@ -46,8 +49,9 @@ final class DerbyIntegrity {
         try {
             verify(containers);
         } catch (SQLException | IOException unconfirmed) {
-            // Derby may not have written the page yet, or be writing it now. The files are final after a checkpoint
-            // and a shutdown. The checkpoint is explicit because it reports a full disk.
+            // The mismatch may be harmless: Derby may not have written the page yet, or may be writing it now. Verify
+            // again after a Derby checkpoint and a shutdown, when the files are final. Request the checkpoint
+            // explicitly, so that a full disk is reported.
             database.transact(connection -> {
                 try (Statement statement = connection.createStatement()) {
                     return statement.execute("CALL SYSCS_UTIL.SYSCS_CHECKPOINT_DATABASE()");
@@ -76,7 +80,10 @@ final class DerbyIntegrity {
         return containers;
     }
 
-    /** Identifies a table or an index. The two queries agree only on the names of indexes. */
+    /**
+     * Returns the key that matches a table or index between the file query and the size query. The name in the second
+     * column is used only for indexes, because the two queries report different names for tables.
+     */
     private static String key(ResultSet row) throws SQLException {
         return row.getString(1) + (row.getBoolean(3) ? row.getString(2) : "");
     }
@@ -95,7 +102,7 @@ final class DerbyIntegrity {
                                 BAD_CHECKSUM);
                     }
                     if (ByteBuffer.wrap(page).getInt() == allocationFormat) {
-                        // A large file has more allocation pages than the first.
+                        // A large file has further allocation pages after its first page. The page count excludes them.
                         last++;
                     }
                 }

@@ -16,8 +16,9 @@ final class NumberTable extends CheckpointTable<String, Long> {
     }
 
     /**
-     * Requires the newer schema from the 0.4 feature level on. Version 0.3.0 does not check a checkpoint's feature
-     * level, so only the schema stops it from opening a checkpoint that is too new.
+     * Requires a schema that version 0.3.0 cannot open once the feature level reaches that of release 0.4. Version
+     * 0.3.0 does not check a checkpoint's feature level, so only the schema stops it from opening a checkpoint that is
+     * too new.
      */
     @Override
     int schemaFor(String name, Long number) {

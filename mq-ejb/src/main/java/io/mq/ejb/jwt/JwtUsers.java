@@ -36,7 +36,8 @@ public final class JwtUsers implements ExternalUsers, Closeable {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(30);
 
     /**
-     * The timeout for loading the provider's key set. It is short, because calls with an unknown key wait for the load.
+     * The timeout for loading the provider's key set. It is short, because calls whose token is signed with an unknown
+     * key wait for the load.
      */
     private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(5);
 
@@ -177,7 +178,7 @@ public final class JwtUsers implements ExternalUsers, Closeable {
     }
 
     /**
-     * Looks up a claim, and returns null if it is absent. A dot is either part of a name, as in
+     * Looks up a claim, and returns null if it is absent. A dot in the path is either part of a name, as in
      * {@code https://example.com/roles}, or selects a nested object, as in {@code realm_access.roles}. The longest name
      * is tried first.
      */

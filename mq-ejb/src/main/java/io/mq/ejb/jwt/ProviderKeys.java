@@ -80,7 +80,7 @@ final class ProviderKeys implements Closeable {
 
     /**
      * @param timeout the timeout for one response from the provider
-     * @param reloadInterval the interval within which tokens with unknown keys cause at most two loads
+     * @param reloadInterval tokens signed with unknown keys cause at most two loads per interval of this length
      */
     static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
         try {
@@ -127,8 +127,8 @@ final class ProviderKeys implements Closeable {
             load(JWKSetCacheRefreshEvaluator.forceRefresh());
             takeWaiting().forEach(caller -> caller.complete(keys));
         } catch (RateLimitReachedException e) {
-            // Retry later instead of failing. Otherwise invalid tokens could use up the rate limit and get a valid
-            // token rejected.
+            // The load was rate-limited, so retry later instead of failing. Otherwise invalid tokens could use up the
+            // rate limit and get a valid token rejected.
             var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (KeySourceException | RuntimeException e) {
             BrokerException refusal =

@@ -174,8 +174,8 @@ final class StatusCollector implements MultiCollector {
     }
 
     /**
-     * Returns each group's lag in seconds. The sampler reads the disk for this metric, so its values are omitted if
-     * that takes too long.
+     * Returns each group's lag in seconds. Computing this metric needs disk reads. If the reads take too long, the
+     * values are omitted.
      */
     private GaugeSnapshot lagInTime() {
         GaugeSnapshot.Builder age = GaugeSnapshot.builder()

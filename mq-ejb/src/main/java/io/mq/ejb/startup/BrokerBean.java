@@ -135,8 +135,8 @@ public class BrokerBean {
     }
 
     /**
-     * Requires node certificates in a cluster with authentication. A forwarded call names its user, and that claim is
-     * trusted only from an authenticated node.
+     * Requires node certificates in a cluster with authentication. A forwarded call names its user, and the receiving
+     * node trusts that name only if the forwarding node is authenticated.
      */
     private void requireNodesThatKnowEachOther(Optional<ClusterConfig> cluster) {
         boolean isSigningIn = configuration.get(AccessSettings.SIGN_IN) != SignIn.OFF;

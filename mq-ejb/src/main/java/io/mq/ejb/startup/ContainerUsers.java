@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 final class ContainerUsers implements ExternalUsers {
 
     /**
-     * How long an authentication stays valid. A store does not report deleted users, so this bounds how long their open
-     * calls continue.
+     * How long an authentication stays valid. An identity store does not notify mq when a user is deleted, so this
+     * limits how long a deleted user's open calls continue.
      */
     private static final Duration LIFETIME = Duration.ofDays(1);
 

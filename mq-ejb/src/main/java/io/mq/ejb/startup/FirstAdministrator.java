@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates the initial administrator from a file that {@code mq secure} wrote to the data directory, or that a setting
- * names. The user is created once for the whole cluster, through an ordinary journal command.
+ * Creates the initial administrator from a file. Either {@code mq secure} wrote that file to the data directory, or a
+ * setting names it. The user is created once for the whole cluster, through an ordinary journal command.
  */
 final class FirstAdministrator {
 
@@ -91,8 +91,9 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates the user unless this file was already applied, and then deletes the file. This node's state may be stale,
-     * so the state machine checks the user's origin again.
+     * Creates the user unless the administrator file was already applied, and then deletes the file. A user's origin
+     * identifies the file that created the user. This node's state may be stale, so the state machine checks the origin
+     * again.
      */
     private void admit() {
         boolean isDone = broker.accessEntries()
@@ -106,8 +107,8 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates the user only if no users exist. Catches up first, because a node that has lost its data sees no users
-     * and could restore a deleted administrator.
+     * Creates the user only if no users exist. Catches up with the cluster first. Otherwise a node that has lost its
+     * data would see no users, and could recreate a deleted administrator.
      */
     private void admitIfFirst() {
         var unused = broker.caughtUp()
@@ -122,7 +123,9 @@ final class FirstAdministrator {
                 .exceptionally(failure -> tryAgain(failure, this::admitIfFirst));
     }
 
-    /** Stores the user. First raises the feature level if the data is from a version without users. */
+    /**
+     * Stores the user. If the data was written by a version that did not support users, raises the feature level first.
+     */
     private CompletableFuture<Boolean> put(Expected expected) {
         CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY
                 ? broker.cluster().upgrade()

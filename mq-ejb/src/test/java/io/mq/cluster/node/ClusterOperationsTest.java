@@ -221,7 +221,10 @@ class ClusterOperationsTest {
         cluster.publish("after");
     }
 
-    /** Two nodes that cannot see each other may have different coordinators. Neither may depose a reachable leader. */
+    /**
+     * Two nodes that cannot see each other may have different coordinators. Neither coordinator may depose a reachable
+     * leader.
+     */
     @Test
     void leaderThatIsOutOfViewAndHeardFromIsFoundAllTheSame() throws IOException {
         String leader = leader();

@@ -52,7 +52,8 @@ class DivergedReplicaTest {
             cluster.start("n3", directory.resolve("n3"));
             cluster.publish("after");
 
-            // While a healthy replica lags, the other two report a mismatch, possibly at another index.
+            // Wait for the final verdict. While one healthy replica lags, the other two replicas report only a
+            // mismatch, possibly at another index.
             awaitBarred(cluster, "the replica of shard 0 has diverged");
             assertThat(statistics(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"

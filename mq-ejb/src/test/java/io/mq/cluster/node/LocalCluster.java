@@ -206,8 +206,8 @@ final class LocalCluster implements Closeable {
     }
 
     /**
-     * Stops all nodes at once: Ratis takes up to a second for each log, and three for each connection to a running
-     * node.
+     * Stops all nodes in parallel. Ratis takes up to a second to close each log, and three seconds for each connection
+     * to a running node.
      */
     void stopAll() {
         List<Node> nodes = List.copyOf(running.values());

@@ -224,7 +224,8 @@ class ShardsTest {
     void groupsMoveAndCommitInAllShards() {
         create("n1", "grouped");
         String groupCoordinator = leaderOf(0);
-        // A server forwards topic creation to this node. The test bypasses that, so the node must catch up first.
+        // In production, topic creation is forwarded to this node. The test bypasses the forwarding, so the node must
+        // catch up before it knows the topic.
         assertThat(broker(groupCoordinator).caughtUp()).succeedsWithin(SOON);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             publish("n1", "grouped", partition, "one").join();

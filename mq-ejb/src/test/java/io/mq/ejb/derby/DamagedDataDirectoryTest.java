@@ -62,13 +62,14 @@ class DamagedDataDirectoryTest {
                     .publish(new PublishRequest(
                             TOPIC, OptionalInt.empty(), ShardDataFixture.record("m"), false, Optional.empty()))
                     .join();
-            // Derby reads the root page of an index to plan any query, so the index needs more pages than that.
+            // Derby reads an index's root page to plan any query. Add enough rows for the index to have other pages
+            // too.
             for (int i = 0; i < 100; i++) {
                 User user = new User("indexed".repeat(8) + i, Optional.empty(), Set.of(), "");
                 broker.accessEntries().put(user.toEntry(), Expected.NOTHING).join();
             }
         }
-        // The journal no longer holds these commands after another start.
+        // Start once more, so that these commands are no longer in the journal but only in the database.
         open(sound).close();
     }
 

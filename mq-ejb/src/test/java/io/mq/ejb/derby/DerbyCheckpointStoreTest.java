@@ -111,7 +111,10 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         }
     }
 
-    /** Version 0.3.0 journaled such a user but could not save it. That version cannot open a schema above 11. */
+    /**
+     * Version 0.3.0 could journal a user with very large roles, but could not save that user to Derby. That version
+     * cannot open a schema above 11, so the columns are widened only on demand.
+     */
     @Test
     void columnsAreWidenedOnlyForAnEntryThatNeedsItAndKeepWhatTheyHold() throws IOException, SQLException {
         Path directory = temporary.resolve("derby");

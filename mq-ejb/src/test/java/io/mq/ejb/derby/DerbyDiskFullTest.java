@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs Derby on a real file system that something else fills. The tests need root to mount it. */
+/** Runs Derby on a real file system that is filled up by other files. The tests need root to mount the file system. */
 @Tag("slow")
 class DerbyDiskFullTest {
 

@@ -89,8 +89,9 @@ import java.util.stream.Stream;
 /**
  * Provides commands of every type, in an order in which all take effect. Each name and text has the greatest length
  * that the APIs accept under any settings, and uses the characters with the longest encoding. One appended and one
- * scheduled batch hold the largest message of the default settings. Other batches and lists are kept small for speed:
- * their lengths take four bytes, and the journal rejects a command that its files cannot hold.
+ * scheduled batch hold the largest message of the default settings. Other batches and lists are kept small for speed.
+ * Their size needs no test, because their length fields have four bytes, and the journal rejects a command that its
+ * files cannot hold.
  */
 final class LargestCommands {
 
@@ -326,7 +327,7 @@ final class LargestCommands {
     }
 
     private void addEncryption() {
-        // The state neither encrypts nor decrypts.
+        // A stub is enough, because the state machine neither encrypts nor decrypts.
         BatchCipher none = new BatchCipher() {
             @Override
             public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {

@@ -39,7 +39,10 @@ class LargestCommandsTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10);
 
-    /** Old layouts that are only read, and the form in which the journal itself writes a large append. */
+    /**
+     * The command types that no caller submits: old layouts that are only read, and the type that the journal uses
+     * internally for a large append.
+     */
     private static final Set<CommandType> NEVER_SUBMITTED =
             Set.of(CommandType.CREATE_TOPIC_1, CommandType.ALTER_TOPIC_1, CommandType.PLACED_APPEND);
 

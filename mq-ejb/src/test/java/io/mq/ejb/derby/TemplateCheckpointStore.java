@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * A {@link DerbyCheckpointStore} whose first save copies an empty database instead of creating one, which takes Derby
- * about a second. {@link DerbyCrashTest} tests the creation.
+ * A {@link DerbyCheckpointStore} whose first save copies an empty database instead of creating one. Creating a database
+ * takes Derby about a second. {@link DerbyCrashTest} tests the creation.
  */
 public final class TemplateCheckpointStore implements CheckpointStore {
 

@@ -50,7 +50,7 @@ class JwtUsersTest {
 
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** Only a stalled response may exceed this timeout, not the slow first response of a busy process. */
+    /** Long enough for the slow first response of a busy process, so that only a stalled response times out. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
     private static PublicJsonWebKey rsa;

@@ -22,7 +22,10 @@ final class ConsoleFile {
             "js", "text/javascript",
             "svg", "image/svg+xml");
 
-    /** A weight of zero means that the encoding is not acceptable. Source: RFC 9110, 12.5.3. */
+    /**
+     * Matches an Accept-Encoding header that allows gzip. A weight of zero means that the encoding is not acceptable.
+     * Source: RFC 9110, 12.5.3.
+     */
     private static final Pattern TAKES_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0[.0]*\\s*(,|$))");
 
     private final String type;

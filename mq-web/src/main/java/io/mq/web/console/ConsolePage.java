@@ -20,7 +20,10 @@ public class ConsolePage extends HttpServlet {
     static final String INDEX = "/index.html";
     static final String FOLDER = "/console";
 
-    /** Keyed by path and unchanged after {@link #init}, so a request path never reaches the file system. */
+    /**
+     * The console's files by path. The map is unchanged after {@link #init}, so a request path never reaches the file
+     * system.
+     */
     private final Map<String, ConsoleFile> files = new HashMap<>();
 
     private String policy;
@@ -54,8 +57,8 @@ public class ConsolePage extends HttpServlet {
     }
 
     /**
-     * Adds a base URL, because relative links break if a proxy serves the page without a trailing slash, such as at
-     * {@code /mq}.
+     * Returns the index page. Adds a base URL if a proxy serves the page under a path prefix, because relative links
+     * would break at a URL without a trailing slash, such as {@code /mq}.
      */
     private ConsoleFile index(HttpServletRequest request) throws IOException {
         String prefix = OriginAttribute.get(request).prefix();

@@ -17,7 +17,10 @@ public final class SecurityHeaders {
 
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
 
-    /** Requires Trusted Types but allows no policy, so the browser never turns a string into markup or script. */
+    /**
+     * The Content Security Policy for the console's files. It requires Trusted Types but allows no Trusted Types
+     * policy, so the browser never turns a string into markup or script.
+     */
     private static final String OWN_FILES = NOTHING
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
             + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -34,7 +37,10 @@ public final class SecurityHeaders {
         return request.getHeader("X-Requested-With") == null ? response : new BearerChallengeResponse(response);
     }
 
-    /** Browsers accept only inline import maps, so the policy allows the page's import map by its hash. */
+    /**
+     * Returns the Content Security Policy for a page. Browsers accept only inline import maps, so the policy allows the
+     * page's import map by its hash.
+     */
     static String policyOf(String page) {
         String map =
                 IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
@@ -48,8 +54,8 @@ public final class SecurityHeaders {
     }
 
     /**
-     * Replaces the Basic challenge with Bearer, so that the browser does not open its password dialog over the page's
-     * form.
+     * Replaces the Basic challenge with Bearer, so that the browser does not open its password dialog over the
+     * console's sign-in form.
      */
     private static final class BearerChallengeResponse extends HttpServletResponseWrapper {
 

@@ -26,18 +26,18 @@ import java.util.Set;
 
 /**
  * Runs before all resources and pages. Authenticates the caller, and rejects requests that the container would
- * mishandle, by returning 200 without doing anything or by decoding the wrong characters.
+ * mishandle. For such requests, the container would return 200 without doing anything, or decode the wrong characters.
  */
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class FrontFilter extends HttpFilter {
 
-    /** The methods that pages support. */
+    /** The HTTP methods allowed for pages, as opposed to JAX-RS resources. */
     private static final List<String> READING = List.of("GET", "HEAD");
 
     @Inject
     private HttpAuthenticator authenticator;
 
-    /** The servlet paths under which JAX-RS checks the method itself. */
+    /** The servlet paths under which JAX-RS checks the HTTP method, so that this filter does not have to. */
     private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
 
     /** Used by the container, which injects the fields. */

@@ -126,8 +126,8 @@ public class HttpAuthenticator {
      * from the user's machine.
      */
     private static void requireSameOrigin(HttpServletRequest request) {
-        // The forwarding node has checked the origin against its own host name. Another site cannot make a browser send
-        // this header.
+        // Skip the check for a forwarded request, because the forwarding node has checked the origin against its own
+        // host name. Another site cannot make a browser send the header that marks a request as forwarded.
         boolean isForwarded = request.getHeader(HttpForwarder.FORWARDED_BY) != null;
         if (isForwarded || !isFromOtherSite(request)) {
             return;
@@ -137,7 +137,10 @@ public class HttpAuthenticator {
                 "a browser sent this request from a page of another site; send it from a program, or from a page of this node");
     }
 
-    /** Browsers send Sec-Fetch-Site only over TLS and on loopback, but send Origin with every modifying request. */
+    /**
+     * Checks both Sec-Fetch-Site and Origin. Browsers send Sec-Fetch-Site only over TLS or on loopback, but send Origin
+     * with every modifying request.
+     */
     private static boolean isFromOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if ("same-origin".equals(site)) {
@@ -167,7 +170,10 @@ public class HttpAuthenticator {
                         .anyMatch(authority::equalsIgnoreCase);
     }
 
-    /** Uses the container's servlet mapping, because the same path can be spelled in many ways. */
+    /**
+     * Returns whether the request is a health probe. Uses the container's servlet mapping, because the same path can be
+     * spelled in many ways.
+     */
     private static boolean isProbe(HttpServletRequest request) {
         return isServersHealth(request)
                 || (request.getServletPath().equals(BasePaths.API) && "/health".equals(request.getPathInfo()));

@@ -34,12 +34,12 @@ final class StatusOnlyResponse extends HttpServletResponseWrapper {
 
     @Override
     public void setContentLength(int length) {
-        // This is the length of the discarded body.
+        // Ignore the length, because it belongs to the discarded body.
     }
 
     @Override
     public void setContentLengthLong(long length) {
-        // This is the length of the discarded body.
+        // Ignore the length, because it belongs to the discarded body.
     }
 
     @Override

@@ -20,14 +20,19 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
     /** The memory for the buffers of the connection to the leader, and for the open request on this node. */
     static final int HELD_BYTES = 128 << 10;
 
-    /** Longer than an export waits for a page. */
+    /**
+     * The timeout for the next piece of the body. It exceeds the time that an export on the leader may wait for a page
+     * of messages.
+     */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(70);
 
     private final long length;
     private final CompletableFuture<BodySource> subscribed = new CompletableFuture<>();
     private volatile Subscription subscription;
 
-    /** The requested piece, or the final result once the body has ended. Guarded by {@code this}. */
+    /**
+     * The future for the next piece of the body, or the final result once the body has ended. Guarded by {@code this}.
+     */
     private CompletableFuture<ByteBuffer> piece = new CompletableFuture<>();
 
     ForwardedBody(long length) {

@@ -45,10 +45,13 @@ public final class HttpForwarder {
     /** Marks a forwarded request. The value is the id of the forwarding node. */
     public static final String FORWARDED_BY = "Mq-Forwarded-By";
 
-    /** Limited because each request may hold a body of the maximum message size. */
+    /** Limits concurrent forwarded requests, because each may hold a body of the maximum message size. */
     static final int REQUESTS_MAX = 256;
 
-    /** Longer than any request waits for a message and then for memory. */
+    /**
+     * The timeout for the leader's response. It exceeds the longest time that a request can wait there, first for a
+     * message and then for memory.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
@@ -69,8 +72,8 @@ public final class HttpForwarder {
             "expect");
 
     /**
-     * This node has already evaluated these headers. A leader that trusts this node's address would accept forged
-     * values.
+     * Proxy headers, which this node has already evaluated and does not forward. If they were forwarded, a leader that
+     * trusts this node as a proxy would accept values that a client has forged.
      */
     private static final Pattern PROXY_HEADERS = Pattern.compile("(?i)forwarded|x-forwarded-.*");
 
@@ -136,8 +139,8 @@ public final class HttpForwarder {
     }
 
     /**
-     * Forwards a request. Without a response, the future fails with a {@link BrokerException} whose reason indicates
-     * whether the request may have taken effect.
+     * Forwards a request. If the leader does not respond, the future fails with a {@link BrokerException} whose reason
+     * indicates whether the request may have taken effect.
      *
      * @param leadership identifies the shard whose leader must serve the request
      */
@@ -176,7 +179,8 @@ public final class HttpForwarder {
         open.put(sent, destination);
         // The leader may have changed before this request was registered.
         cancelRequestsToFormerLeaders();
-        // The JDK completes this future in the common pool, and a change of leader cancels it on a cluster thread.
+        // Continue on the executor. Otherwise this code would run in the common pool, where the JDK completes the
+        // future, or on the cluster thread that cancels the future after a leader change.
         return sent.handleAsync(
                 (response, failure) -> {
                     open.remove(sent);

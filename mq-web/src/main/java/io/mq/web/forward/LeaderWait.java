@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 
 /**
- * Delays requests that need a leader while none is known. They wait before they enter the servlet container, so they
- * hold no thread, and this node can still serve them if it wins the election.
+ * Delays requests that need a leader while no leader is known. The requests wait before they enter the servlet
+ * container, so they hold no thread. If this node wins the election, it can still serve them itself.
  *
  * <p>Thread-safe.
  */
@@ -27,10 +27,13 @@ public final class LeaderWait {
     private final List<Leadership> leaderships;
     private final Duration timeout;
 
-    /** Holds as many requests as can be forwarded at once after the election. Further requests do not wait. */
+    /**
+     * The waiting requests. The capacity is the number of requests that can be forwarded at once after the election.
+     * Further requests do not wait.
+     */
     private final Queue<Waiter> waiters = new LinkedBlockingQueue<>(HttpForwarder.REQUESTS_MAX);
 
-    /** Saves parsing the path in normal operation. */
+    /** Whether every shard has a known leader. If so, no request has to wait, and its path need not be parsed. */
     private volatile boolean hasAllLeaders;
 
     private record Waiter(Operation operation, CompletableFuture<Void> done) {}
@@ -72,7 +75,7 @@ public final class LeaderWait {
     }
 
     private void leadershipChanged() {
-        // Shards report concurrently, and an older result must not overwrite a newer one.
+        // Several shards can report leader changes concurrently, and an older result must not overwrite a newer one.
         synchronized (this) {
             hasAllLeaders = leaderships.stream().allMatch(LeaderWait::hasLeader);
         }

@@ -9,13 +9,13 @@ import java.util.function.Function;
 /** Maps request paths to operations. Routing happens before JAX-RS has matched a resource. */
 final class RestOperations {
 
-    /** A template also covers the paths below it, and the first match wins. */
+    /** Each path template also matches its sub-paths, and the first match wins. */
     private static final List<Route> ROUTES = List.of(
             route("topics/{topic}/messages", Operation.MESSAGES),
             route("topics/{topic}/partitions", Operation.MESSAGES),
             route("topics/{topic}/tail", Operation.MESSAGES),
             route("topics/{topic}/scheduled", Operation.MESSAGES),
-            // An explanation mentions the group's members, which only the group coordinator knows.
+            // The response to an explain request mentions the group's members, which only the group coordinator knows.
             groupRoute("topics/{topic}/groups/{group}/explain"),
             route("topics/{topic}/groups", Operation.MESSAGES),
             groupRoute("groups/{group}"),

@@ -7,8 +7,8 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
 
 /**
- * Marks a request with an Upgrade header and no body as complete. Apache HttpClient sends this header with every GET.
- * Grizzly treats the rest of the connection as the body even if the upgrade is ignored, so reading the body would
+ * Marks a request as complete if it has an Upgrade header and no body. Apache HttpClient sends this header with every
+ * GET. Grizzly treats the rest of the connection as the body even if the upgrade is ignored, so reading the body would
  * block.
  */
 public final class IgnoredUpgradeProbe extends HttpServerProbe.Adapter {

@@ -28,10 +28,11 @@ public final class SendBufferProbe extends HttpServerProbe.Adapter {
         if (!request.getRequestURI().startsWith("/api/v1/events") || !(connection instanceof NIOConnection socket)) {
             return;
         }
-        // HTTP/2 streams share a connection, and a stall shows in the stream's flow-control window.
+        // Leave the buffer alone for HTTP/2. Other streams share the connection, and the stream's flow-control window
+        // already reveals a stalled client.
         if (!isHttp2(request)) {
             shrinkBuffers(socket);
-            // The small buffer would slow down later responses on this connection.
+            // Close the connection after the stream, because the small buffer would slow down later responses.
             request.getResponse().setHeader("Connection", "close");
         }
     }

@@ -27,8 +27,8 @@ import org.glassfish.grizzly.ssl.SSLEngineConfigurator;
 import org.glassfish.grizzly.ssl.SSLUtils;
 
 /**
- * Adds TLS to Payara's HTTP listener. It shares the certificates of gRPC, including their renewal, and can accept
- * plaintext on the same port. Payara's own TLS settings support neither.
+ * Adds TLS to Payara's HTTP listener. The filter uses the same certificates as the gRPC server, including renewed ones,
+ * and can accept plaintext on the same port. Payara's own TLS settings support neither.
  */
 public final class TlsFilter extends SSLBaseFilter {
 
@@ -72,7 +72,7 @@ public final class TlsFilter extends SSLBaseFilter {
         }
     }
 
-    /** Does nothing, because Grizzly would start TLS before it is known whether the client uses it. */
+    /** Does nothing. Grizzly's implementation would start TLS before it is known whether the client uses TLS. */
     @Override
     public void onAdded(FilterChain chain) {}
 

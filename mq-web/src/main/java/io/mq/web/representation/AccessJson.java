@@ -36,7 +36,10 @@ public final class AccessJson {
 
     private AccessJson() {}
 
-    /** The schema of a list element, which {@link Schema} can refer to only by class. */
+    /**
+     * Describes one element of a list of operations. This type exists because {@link Schema} can refer to an element's
+     * schema only by class.
+     */
     @Schema(
             name = "Operation",
             type = SchemaType.STRING,
@@ -76,7 +79,10 @@ public final class AccessJson {
         }
     }
 
-    /** The operations allowed on the requested topic and group, or on at least one if the request names none. */
+    /**
+     * The operations allowed on the cluster, and on the requested topic and group. If the request names no topic, lists
+     * the operations allowed on at least one topic. The same applies to groups.
+     */
     @Schema(requiredProperties = {"cluster", "topic", "group"})
     public record Rights(
             @Schema(type = SchemaType.ARRAY, implementation = OperationName.class)
@@ -112,7 +118,7 @@ public final class AccessJson {
         }
     }
 
-    /** Omitted members stay unchanged. */
+    /** A request to change a user. Omitted fields stay unchanged. */
     @Schema(additionalProperties = Schema.False.class)
     public record AlterUser(@Schema(format = "password") String password, List<String> roles) {
 
@@ -362,7 +368,7 @@ public final class AccessJson {
         }
     }
 
-    /** One entry of the audit log. Members that do not apply are empty. */
+    /** One entry of the audit log. Fields that do not apply are empty. */
     @Schema(requiredProperties = {"time", "user", "address", "action", "object", "outcome", "detail"})
     public record AuditEvent(
             @Schema(format = "date-time") String time,

@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Renders the responses of access control and shredding for clients that accept plain text. */
+/** Renders the responses to access control and topic shredding requests as plain text, for clients that accept it. */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class AccessText implements MessageBodyWriter<Record> {
@@ -141,8 +141,8 @@ public class AccessText implements MessageBodyWriter<Record> {
     }
 
     /**
-     * Replaces control characters: callers supply some of these values, and must not be able to forge a row or control
-     * the reader's terminal.
+     * Formats an event as a table row, with control characters replaced. Clients supply some of these values, and must
+     * not be able to forge a row or control the reader's terminal.
      */
     private static List<String> row(AuditEvent event) {
         return Stream.of(

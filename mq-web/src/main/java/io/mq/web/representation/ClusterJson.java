@@ -52,7 +52,7 @@ public final class ClusterJson {
      * @param grpcAddress absent if the node is unreachable
      * @param present whether the responding node can reach the node
      * @param draining whether the node is excluded from leadership
-     * @param usableDiskBytes absent if the node did not respond, like the next two members
+     * @param usableDiskBytes absent if the node did not respond; the same applies to the two fields after this one
      */
     @Schema(requiredProperties = {"nodeId", "present", "draining", "problems"})
     public record ClusterNode(

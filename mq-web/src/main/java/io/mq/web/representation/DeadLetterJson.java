@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** The JSON representations of summaries of dead and parked messages, and of bulk operations on them. */
+/** The JSON representations for dead and parked messages: summaries and bulk operations. */
 public final class DeadLetterJson {
     private DeadLetterJson() {}
 
-    /** @param text null or empty means dead */
+    /** @param text the name of a delivery state; null or empty selects dead messages */
     public static DeliveryState state(String text) {
         return EnumNames.find("state", text, new DeliveryState[] {DeliveryState.DEAD, DeliveryState.PARKED})
                 .orElse(DeliveryState.DEAD);

@@ -241,8 +241,8 @@ public final class GroupJson {
     }
 
     /**
-     * A group's settings, or an update in which omitted members stay unchanged. A log group has only {@code ackMode}
-     * and {@code filter}.
+     * A group's settings, or an update in which omitted fields stay unchanged. A log group has only {@code ackMode} and
+     * {@code filter}.
      */
     @Schema(additionalProperties = Schema.False.class)
     public record GroupConfig(

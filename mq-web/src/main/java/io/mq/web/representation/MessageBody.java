@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A response body that contains messages. Keys and payloads are encoded only when the client is ready for them, because
- * their JSON is up to six times as large. JSON-B writes a placeholder for each, which is replaced piece by piece.
+ * their JSON form is up to six times as large as their bytes. JSON-B writes a placeholder for each key and payload.
+ * While the body is sent, the encoded value replaces the placeholder, one piece at a time.
  *
  * <p>Used by one thread at a time.
  */
@@ -32,7 +33,10 @@ public final class MessageBody implements BodySource {
     /** Keys and payloads are encoded immediately up to this total size, which covers most responses. */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
-    /** Never sent, so no message can contain it. */
+    /**
+     * Stands in for a key or payload that is not encoded yet. The value is random and never sent to a client, so no
+     * message can contain it.
+     */
     private static final String PLACEHOLDER = UUID.randomUUID().toString();
 
     private static final Jsonb JSON = JsonbBuilder.create();
@@ -52,7 +56,10 @@ public final class MessageBody implements BodySource {
         this.encoding = encoding;
     }
 
-    /** Returns the encoded key or payload, or a placeholder, for use in the next entity that is appended. */
+    /**
+     * Returns the encoded key or payload, or a placeholder if encoding is deferred. The result must be used in the next
+     * JSON entity that is appended.
+     */
     String encode(ByteBuffer bytes) {
         if (bytes.remaining() <= INLINE_BYTES_MAX - inlineBytes) {
             inlineBytes += bytes.remaining();
@@ -84,7 +91,10 @@ public final class MessageBody implements BodySource {
         return this;
     }
 
-    /** A small message would otherwise keep its whole batch in memory. */
+    /**
+     * Copies the bytes if they are a slice of a larger buffer. A small message would otherwise keep its whole batch in
+     * memory.
+     */
     private static ByteBuffer detached(ByteBuffer bytes) {
         return Slices.detach(bytes, bytes.remaining() / 16);
     }

@@ -21,14 +21,14 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of the overview and its history. */
 public final class OverviewJson {
-    /** As many as fit on one screen. The topic and group lists show the rest. */
+    /** Limits the overview's list of concerns to one screen. The topic and group lists show the rest. */
     private static final int CONCERNS_MAX = 20;
 
     private static final int ROWS_MAX = 5;
 
     private OverviewJson() {}
 
-    /** Rounds to two decimals, which is enough to show a single message per history step. */
+    /** Rounds to two decimals, which is enough to show a rate of one message per history step. */
     static double rounded(double metric) {
         return Math.rint(metric * 100) / 100;
     }
@@ -224,8 +224,8 @@ public final class OverviewJson {
     }
 
     /**
-     * Time series as columns of equal length. Topics have the publish and delivery rates; a group has the other
-     * metrics.
+     * Time series as columns of equal length. A history of topics has only the publish and delivery rates. A group's
+     * history has the other metrics.
      */
     @Schema(requiredProperties = {"since", "stepSeconds", "times"})
     public record History(

@@ -177,7 +177,8 @@ public final class QueueJson {
             String reason) {
 
         public RedriveRequest toRequest() {
-            // An empty search result must not turn into a redrive of everything.
+            // Reject an empty list. Otherwise a client that passes on an empty search result would redrive all
+            // messages.
             if (messages != null && messages.isEmpty()) {
                 throw Field.invalid("messages", "is empty; omit it to redrive all dead and parked messages");
             }

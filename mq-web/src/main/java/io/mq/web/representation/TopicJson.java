@@ -99,7 +99,7 @@ public final class TopicJson {
 
             TopicSettings config) {}
 
-    /** Omitted members stay unchanged. A partition count of 0 counts as omitted. */
+    /** A request to change a topic. Omitted fields stay unchanged. A partition count of 0 counts as omitted. */
     @Schema(additionalProperties = Schema.False.class)
     public record AlterTopic(
             @Schema(minimum = "0", description = "Unchanged if omitted or 0") @Within(min = 0)

@@ -22,7 +22,10 @@ public final class WorkJson {
 
     private static final int MESSAGES_MAX = 1000;
 
-    /** Longer than any valid token. Responses echo the token and must stay small. */
+    /**
+     * The length limit of a lease token, above the length of any valid token. A limit is needed because responses echo
+     * the token and must stay small.
+     */
     private static final int TOKEN_CHARS_MAX = 200;
 
     private WorkJson() {}

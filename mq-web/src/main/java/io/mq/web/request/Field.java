@@ -142,7 +142,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                 // A fraction or an overflow is rejected below, like a number out of range.
             }
         }
-        // The range of the Java type is no help if the input is not an integer at all.
+        // Do not mention the Java type's range in the error if the input is not an integer at all.
         boolean showsRange = bounds.isPresent() || WHOLE_NUMBER.matcher(text).matches();
         throw invalid(
                 name,
@@ -178,7 +178,8 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     public static Duration duration(String name, String text) {
         if (text.endsWith("M")) {
-            // Reading months as minutes would make retention delete data that the user meant to keep.
+            // The unit is ambiguous. If the user meant months, reading it as minutes would make retention delete data
+            // too early.
             throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(shown(text)));
         }
         try {

@@ -25,16 +25,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses JSON bodies into records. A member that the record does not declare is rejected before the resource method
- * runs.
+ * Parses JSON bodies into records. A JSON member that the record does not declare is rejected before the resource
+ * method runs.
  */
 @Provider
 @Consumes(MediaType.APPLICATION_JSON)
 public class JsonBody implements MessageBodyReader<Record> {
 
     /**
-     * Ten times the longest list that any request accepts. A parsed entry needs about twenty times the memory of its
-     * text.
+     * Limits parsed entries to ten times the longest list that any request accepts. The body size limit is not enough,
+     * because a parsed entry needs about twenty times the memory of its text.
      */
     private static final int ENTRIES_MAX = 10_000;
 

@@ -22,7 +22,10 @@ final class Members<T extends Record> {
     private final List<Field> fields;
     private final List<String> names;
 
-    /** Includes the members of nested objects, to suggest the right name for a setting given at the wrong level. */
+    /**
+     * All member names, including those of nested objects. Error messages use them to suggest the right name for a
+     * setting given at the wrong nesting level.
+     */
     private final List<String> allNames;
 
     private final Constructor<T> constructor;

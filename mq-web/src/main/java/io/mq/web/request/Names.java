@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Resolves member and parameter names. As in protobuf's JSON mapping, {@code dead_letter} means {@code deadLetter}. */
+/**
+ * Resolves the names of JSON members and query parameters. As in protobuf's JSON mapping, {@code dead_letter} means
+ * {@code deadLetter}.
+ */
 final class Names {
 
     private static final Pattern SNAKE_CASE = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)+");

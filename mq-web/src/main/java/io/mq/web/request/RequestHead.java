@@ -29,7 +29,8 @@ public class RequestHead implements ContainerRequestFilter {
     static final String NAMES = "io.mq.web.parameter-names";
 
     /**
-     * Ignored in Accept: errors always have this type, and some clients list only this type if a success has no body.
+     * The media type of all errors, which is ignored in the Accept header. Some clients list only this type when a
+     * successful response has no body.
      */
     private static final String ERRORS = "application/problem+json";
 
@@ -72,15 +73,16 @@ public class RequestHead implements ContainerRequestFilter {
                     "Content-Encoding %s is not supported; send the body uncompressed".formatted(Field.shown(coding)));
         }
         if (request.getMediaType() == null) {
-            // Source: RFC 9110, 8.3. Without a Content-Type, a missing body would match any media type.
+            // Default to application/octet-stream (RFC 9110, 8.3). Otherwise JAX-RS would match a request with no
+            // Content-Type and no body against any media type.
             request.getHeaders().putSingle(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_OCTET_STREAM);
         }
     }
 
     /**
-     * Reduces Accept to lower-case types and weights, and removes the header if it is malformed. JAX-RS copies case and
-     * parameters to the response, so it would find no writer for {@code APPLICATION/JSON}, or declare the wrong
-     * charset.
+     * Reduces Accept to lower-case types and weights, and removes the header if it is malformed. JAX-RS copies an
+     * accepted type to the response with its letter case and parameters. Without this step, JAX-RS would find no writer
+     * for {@code APPLICATION/JSON}, or declare the wrong charset.
      */
     private static void normalizeAccept(ContainerRequestContext request) {
         String accept = "";

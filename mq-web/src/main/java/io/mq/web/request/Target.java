@@ -15,8 +15,8 @@ public final class Target {
     private Target() {}
 
     /**
-     * Percent-encodes raw non-ASCII bytes and checks that the result decodes, so that no later step substitutes
-     * characters.
+     * Percent-encodes raw non-ASCII bytes and checks that the result decodes, so that no later step silently replaces
+     * invalid characters.
      *
      * @param place {@code path} or {@code query}
      * @param sent the received text, with one character per byte

@@ -25,12 +25,12 @@ final class EventStream implements BodySource {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * Longer than the delay that a few lost packets cause. The socket has a small send buffer, so a stall shows
-     * quickly.
+     * How long a client may read nothing before it is disconnected. This exceeds the delay that a few lost packets
+     * cause. The socket has a small send buffer, so a stall shows quickly.
      */
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
-    /** Limited because each stream builds its own overview in every interval. */
+    /** Limits concurrent event streams, because each stream builds its own overview in every interval. */
     private static final int STREAMS_MAX = 32;
 
     private static final Semaphore PERMITS = new Semaphore(STREAMS_MAX);

@@ -28,7 +28,10 @@ final class Export implements BodySource {
     /** The largest page size that a listing allows. */
     static final int PAGE_SIZE = 1000;
 
-    /** Limited because each export reads from disk at full speed, on the threads that also deliver messages. */
+    /**
+     * Limits concurrent exports, because each export reads from disk at full speed, on the threads that also deliver
+     * messages.
+     */
     private static final int EXPORTS_MAX = 4;
 
     /** The timeout for reading a page, and the longest wait for a quota or a leader election. */
@@ -49,7 +52,10 @@ final class Export implements BodySource {
         add(first);
     }
 
-    /** A failure of the first page becomes the response's status. */
+    /**
+     * Starts an export. The first page is read before the response begins, so that a failure to read it can set the
+     * HTTP status.
+     */
     static CompletionStage<Response> send(
             Responder responder, Function<String, CompletableFuture<Listing>> pages, Encoding encoding) {
         if (!PERMITS.tryAcquire()) {

@@ -69,8 +69,8 @@ public class MetricsResource {
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
         StreamingOutput body = out -> {
-            // With many topics a scrape allocates tens of megabytes, so only one runs at a time. The write goes to
-            // memory and never blocks on the client.
+            // With many topics a scrape allocates tens of megabytes, so only one scrape runs at a time. The write goes
+            // to memory and never blocks on the client.
             synchronized (SCRAPING) {
                 writer.write(out, registry.scrape());
             }

@@ -111,8 +111,9 @@ public class NodeResource {
     }
 
     /**
-     * If gRPC listens on the address that the client connected to, returns the host name that the client used, because
-     * that name is routable and matches the certificate. Otherwise returns the first listen address.
+     * Returns the gRPC address to give to a client. If gRPC listens on the IP address that the HTTP request arrived at,
+     * uses the host name from that request, because that name is routable and matches the certificate. Otherwise
+     * returns gRPC's first listen address.
      */
     static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
         return listening.stream()
@@ -126,7 +127,7 @@ public class NodeResource {
                         .findFirst());
     }
 
-    /** Probes need no credentials. Only callers who may describe the cluster get the list of problems. */
+    /** Health probes need no credentials. Only callers who may describe the cluster get the list of problems. */
     @GET
     @Path("health")
     public Response health() {

@@ -61,9 +61,9 @@ public class OverviewResource {
     @Produces(MediaType.SERVER_SENT_EVENTS)
     public CompletionStage<Response> events(
             @QueryParam("count") @Within(min = 1) Long count, @Context HttpServletRequest request) {
-        // JAX-RS would report a HEAD request as GET.
+        // Ask the servlet request for the method, because JAX-RS would report a HEAD request as GET.
         if (request.getMethod().equals(HttpMethod.HEAD)) {
-            // Nothing would ever be written, so the stream would not detect a disconnect.
+            // A HEAD response has no body. The stream would never write, and so would never detect a disconnect.
             throw new NotAllowedException(Response.status(Response.Status.METHOD_NOT_ALLOWED)
                     .allow(HttpMethod.GET)
                     .build());

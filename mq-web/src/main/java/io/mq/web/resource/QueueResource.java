@@ -105,7 +105,10 @@ public class QueueResource {
                 .thenCompose(leasedBatch -> send(leasedBatch, encoding));
     }
 
-    /** Reads leased messages once memory is available. If the wait fails, releases them without using an attempt. */
+    /**
+     * Reads leased messages once memory is available. If the wait for memory fails, releases the messages without
+     * counting a delivery attempt.
+     */
     private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
         return responder
                 .exchange()
@@ -211,8 +214,8 @@ public class QueueResource {
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
         Optional<ByteBuffer> payload =
                 Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
-        // The response contains the edited and the original message. Reserve the maximum, because their sizes are known
-        // only after the edit has taken effect.
+        // The response contains the edited and the original message. Reserve memory for the maximum message size,
+        // because their sizes are known only after the edit has taken effect.
         return responder
                 .exchange()
                 .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))

@@ -20,12 +20,15 @@ import java.util.function.ToLongFunction;
 
 /**
  * Turns the broker's futures into the response to one request. The thread that completes a future also runs its
- * dependent stages, including JAX-RS, and may be the journal thread. Resources therefore pass every future through this
- * class, which continues on an HTTP worker thread.
+ * dependent stages, including JAX-RS code. That thread may be the journal thread, which must not be delayed. Resources
+ * therefore pass every future through this class, which continues on an HTTP worker thread.
  */
 public final class Responder {
 
-    /** Reserved in addition to the memory that a failed read needed, so that the retry can load further data. */
+    /**
+     * Extra memory to reserve when a read is retried for lack of memory, so that the retry can load more than the
+     * failed read asked for.
+     */
     private static final int RETRY_MARGIN_BYTES = 64 << 10;
 
     private final Exchange exchange;
@@ -55,7 +58,8 @@ public final class Responder {
     /**
      * Reads messages within the memory budget. If the read fails for lack of memory, waits for that memory and retries.
      *
-     * @param read must request memory from its argument, in bytes, and must have no effect if the request is denied
+     * @param read must call the given predicate with the number of bytes that it needs, and must have no effect if the
+     *     predicate returns false
      */
     <T> CompletableFuture<T> load(Function<LongPredicate, CompletionStage<T>> read) {
         HttpMemory.Charge memory = exchange.responseMemory();
@@ -78,7 +82,8 @@ public final class Responder {
 
     /**
      * Like {@link #load}, for a read whose size is known only afterwards. The reading thread charges the result to the
-     * budget or drops it, so each such thread holds at most one uncharged result.
+     * memory budget, or drops the result if it does not fit. Each reading thread therefore holds at most one uncharged
+     * result.
      */
     <T> CompletableFuture<T> loadAndMeasure(Supplier<CompletionStage<T>> read, ToLongFunction<T> bytes) {
         return load(budget -> read.get().thenApply(result -> {

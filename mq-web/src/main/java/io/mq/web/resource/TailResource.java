@@ -40,8 +40,8 @@ public class TailResource {
         Query query = asked.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
         return asked.answer(responder, () -> {
-            // This tail starts at the end of the topic, so a retry would silently skip the messages that the first run
-            // found.
+            // This is a retry, because there was no memory for the first result. A tail that starts at the end of the
+            // topic would now silently skip the messages that the first run found, so fail instead.
             if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
                 throw responder.noMemory();
             }

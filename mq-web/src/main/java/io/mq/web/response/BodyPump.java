@@ -33,7 +33,8 @@ public final class BodyPump {
     }
 
     /**
-     * The result completes on a worker thread. It never fails, because a failure could no longer be sent to the client.
+     * Starts writing. The returned future completes on a worker thread. It never fails, because an error can no longer
+     * be sent to the client once the response has begun.
      */
     public CompletableFuture<Void> start(boolean isBodyWanted) {
         if (!isBodyWanted) {

@@ -14,9 +14,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Charges GET responses, such as lists and metrics, to the memory budget during serialization, and rejects one that
- * does not fit before any of it is sent. Other methods have already taken effect by then, so their responses are only
- * counted.
+ * Charges GET responses, such as lists and metrics, to the memory budget during serialization. A response that does not
+ * fit is rejected before any of it is sent. Responses to other HTTP methods are counted but never rejected, because
+ * their requests have already taken effect.
  */
 @Provider
 public class ResponseLimit implements ContainerRequestFilter, WriterInterceptor {

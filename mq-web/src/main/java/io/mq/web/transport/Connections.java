@@ -14,35 +14,54 @@ import org.glassfish.grizzly.http.util.MimeHeaders;
 import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
- * Limits the number of HTTP connections, and their memory for incomplete request headers and unread responses.
+ * Limits the number of HTTP connections, and the memory that they use for incomplete request headers and unread
+ * responses.
  *
  * <p>Thread-safe.
  */
 @SuppressWarnings("rawtypes") // Grizzly's probes take raw connections.
 final class Connections extends ConnectionProbe.Adapter {
 
-    /** An idle connection keeps a few KiB, and a few more with TLS. */
+    /**
+     * The node allows one connection per this many bytes of heap. An idle connection uses a few KiB, and a few more
+     * with TLS.
+     */
     private static final int HEAP_BYTES_PER_CONNECTION = 64 << 10;
 
     /** This many connections beyond the limit get an error response. Further ones are closed at once. */
     private static final int REFUSED_MAX = 256;
 
-    /** Bounds what a request holds before it is charged. The default is the socket's whole receive buffer. */
+    /**
+     * The size of one socket read. It limits the memory that a request can use before it is charged to the memory
+     * budget. By default, Grizzly reads the socket's whole receive buffer.
+     */
     private static final int READ_BYTES = 32 << 10;
 
-    /** A request line and headers up to this size are covered by the connection's own allowance. */
+    /**
+     * A request line and headers up to this size are not counted separately, because the heap allowance per connection
+     * covers them.
+     */
     static final int SMALL_HEAD_BYTES = 8 << 10;
 
     /** The memory that Grizzly uses for an HTTP/2 stream with small headers. */
     private static final int STREAM_BYTES = 4 << 10;
 
-    /** The allowance for frames of cancelled HTTP/2 streams, which stay queued after their charge is released. */
+    /**
+     * The allowance for frames of cancelled HTTP/2 streams. These frames stay in the write queue although they no
+     * longer count against the memory budget.
+     */
     private static final int CANCELLED_BYTES_MAX = 2 << 20;
 
-    /** The headers of this many responses fit in {@link #HEAP_BYTES_PER_CONNECTION}. */
+    /**
+     * The limit on unread responses per connection. The headers of this many responses fit in
+     * {@link #HEAP_BYTES_PER_CONNECTION}.
+     */
     private static final int UNREAD_RESPONSES_MAX = 32;
 
-    /** @param unreadResponses the number of consecutive HTTP/1 requests that found the write queue not empty */
+    /**
+     * @param unreadResponses the number of consecutive HTTP/1 requests that arrived while the connection's write queue
+     *     was not empty
+     */
     private record Client(boolean isRefused, AtomicLong unparsedBytes, AtomicInteger unreadResponses) {}
 
     private final Map<Connection, Client> open = new ConcurrentHashMap<>();
@@ -84,14 +103,18 @@ final class Connections extends ConnectionProbe.Adapter {
         if (isHttp2(connection, request)) {
             return queuedBytes > CANCELLED_BYTES_MAX + 2 * chargedBytes;
         }
-        // Count responses instead of bytes: Grizzly reports a body as sent before it subtracts it from the queue size.
+        // Count responses instead of bytes: Grizzly reports a body as sent before it subtracts the body from the queue
+        // size.
         Client client = open.get(connection);
         return client != null
                 && client.unreadResponses().updateAndGet(count -> queuedBytes == 0 ? 0 : count + 1)
                         > UNREAD_RESPONSES_MAX;
     }
 
-    /** Returns the memory of a request that the connection limit does not cover: large headers, or an HTTP/2 stream. */
+    /**
+     * Returns the memory that a request needs beyond its connection's allowance, either for large headers or for an
+     * HTTP/2 stream.
+     */
     static long headBytes(Connection connection, HttpRequestPacket request) {
         long bytes = (long) request.getRequestURIRef().getRequestURIBC().getLength()
                 + request.getQueryStringDC().getLength();

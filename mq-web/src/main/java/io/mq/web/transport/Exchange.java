@@ -56,7 +56,7 @@ public final class Exchange {
         this.response = all.responses().new Charge();
     }
 
-    /** @throws BrokerException if the request came while the application started or stopped */
+    /** @throws BrokerException if the request arrived while the application was starting or stopping */
     public static Exchange of(ServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof Exchange exchange) {
             return exchange;
@@ -82,7 +82,7 @@ public final class Exchange {
         return request;
     }
 
-    /** Returns the charge for the response, which is released when the exchange ends. */
+    /** Returns the response's charge against the memory budget. The charge is released when the exchange ends. */
     public HttpMemory.Charge responseMemory() {
         return response;
     }
@@ -93,10 +93,11 @@ public final class Exchange {
     }
 
     /**
-     * Makes a call that may wait for messages. It counts until the broker answers, even if the client has gone, because the broker
-     * keeps the request in memory that long.
+     * Makes a broker call that may wait for messages. The call counts against the limit on long polls until the broker
+     * responds. This holds even if the client has disconnected, because the broker keeps the request in memory until
+     * then.
      *
-     * @throws BrokerException {@link Reason#BROKER_BUSY} if too many wait
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if too many long polls are waiting
      */
     public <T> CompletionStage<T> longPoll(Duration wait, Supplier<CompletionStage<T>> call) {
         if (wait.isZero()) {
@@ -111,7 +112,10 @@ public final class Exchange {
         }
     }
 
-    /** Counts the request line and headers until the exchange ends, or refuses the request. */
+    /**
+     * Counts the request line and headers against the node's header memory limit until the exchange ends. If they do
+     * not fit, rejects the request and returns false.
+     */
     synchronized boolean tryHoldHead(long bytes) {
         try {
             headBytes = isClosed ? 0 : bytes;
@@ -138,7 +142,7 @@ public final class Exchange {
         stalls.moved(bytes);
     }
 
-    /** Counts bytes of the response until they are {@link #sent}. */
+    /** Records response bytes that were queued for the socket. They count as unsent until {@link #sent} is called. */
     synchronized void written(int bytes) {
         if (unsentBytes == 0 && !isClosed) {
             sent = new CompletableFuture<>();
@@ -163,12 +167,18 @@ public final class Exchange {
         drained.complete(null);
     }
 
-    /** Completes, on any thread, when the socket has taken all that was written or the connection is closed. */
+    /**
+     * Returns a future that completes once all queued bytes are written to the socket, or the connection is closed. It
+     * may complete on any thread.
+     */
     public synchronized CompletableFuture<Void> whenSent() {
         return sent;
     }
 
-    /** Whether the client has gone. With HTTP/2, a write to a stream that was reset does not fail. */
+    /**
+     * Returns whether the client has disconnected. Writers must check this, because a write to a reset HTTP/2 stream
+     * does not fail.
+     */
     public synchronized boolean isClosed() {
         return isClosed;
     }
@@ -189,7 +199,7 @@ public final class Exchange {
         close();
     }
 
-    /** Called once in each {@link StallDetector#TICK}. */
+    /** Disconnects the client if it has stalled. Called once per {@link StallDetector#TICK}. */
     void check(boolean areRequestsContended, boolean areResponsesContended) {
         if (!connection.isOpen() || !channel.isOpen()) {
             close();
@@ -201,8 +211,9 @@ public final class Exchange {
     }
 
     /**
-     * Closes the connection without sending what is queued, so that the client sees that the response is incomplete. With HTTP/2 this ends
-     * its other streams too: Grizzly has no public way to reset one.
+     * Closes the connection without sending what is queued, so that the client sees that the response is incomplete.
+     * With HTTP/2 this also ends the connection's other streams, because Grizzly has no public way to reset a single
+     * stream.
      */
     public void abort() {
         connection.terminateSilently();

@@ -42,9 +42,10 @@ import org.glassfish.grizzly.http.util.Header;
 import org.glassfish.grizzly.http.util.HttpStatus;
 
 /**
- * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking. A
- * request reaches the container only when its whole body is in memory, so no read waits. Every write is queued at once, so no write
- * waits; its {@link Exchange} charges the queued bytes and disconnects a client that does not read them.
+ * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking.
+ * A request reaches the container only when its whole body is in memory, so no read waits. Every write is queued at
+ * once, so no write waits. The request's {@link Exchange} charges the queued bytes to the memory budget, and
+ * disconnects a client that does not read them.
  */
 public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
@@ -101,8 +102,9 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * Installs this filter in place of Grizzly's file cache, which mq does not use. Inserting a filter instead would break the connections that
-     * are open already, because each keeps state by filter index.
+     * Installs this filter in place of Grizzly's file cache, which mq does not use. Inserting a filter instead would
+     * break the connections that are open already, because each connection stores its state by the filters' positions
+     * in the chain.
      */
     public static ExchangeFilter putInto(
             Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
@@ -115,9 +117,9 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * Returns a probe that adds this filter to HTTP/2 connections that were opened before it was installed, since each has
-     * its own copy of the filter chain. The request that triggers the probe has bypassed the filter, so it is rejected
-     * if its body is incomplete.
+     * Returns a probe that adds this filter to older HTTP/2 connections. Each such connection has its own copy of the
+     * filter chain, made before this filter was installed. The request that triggers the probe has already bypassed
+     * this filter, so that request is rejected if its body is incomplete.
      */
     public HttpServerProbe adoptingOlderConnections() {
         return new HttpServerProbe.Adapter() {
@@ -153,7 +155,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         connections.check();
     }
 
-    /** Restores the file cache filter, because an application that has stopped cannot load classes. */
+    /**
+     * Puts Grizzly's file cache filter back in place of this filter. This filter cannot keep running, because an
+     * application that has stopped cannot load classes.
+     */
     @Override
     public void close() {
         timer.shutdown();
@@ -197,7 +202,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         if (exchange == null) {
             Exchange before = LATEST.get(request.getProcessingState().getHttpContext());
             if (before != null && !before.whenSent().isDone()) {
-                // A client that sends requests without reading responses would otherwise have them all queued.
+                // Wait until the previous response is sent. Otherwise responses would pile up in memory for a client
+                // that sends requests but never reads.
                 return suspend(filters, before.whenSent(), filters::resume);
             }
             if (connections.hasUnreadResponses(
@@ -234,13 +240,15 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             request.setContentBroken(true);
             request.getResponse().setHeader(Header.Connection, "close");
         } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
-            // Grizzly treats the rest of the connection as the body, which therefore never ends.
+            // For an Upgrade or CONNECT request, Grizzly treats the rest of the connection as the body, so the body
+            // never ends.
             if (request.isIgnoreContentModifiers()
                     && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
                 exchange.refuse(Field.invalid("Upgrade", "is not supported together with a body; leave it out"));
             }
         } else if (first.isLast() && !HttpContent.isBroken(first)) {
-            // A single read is smaller than any body size limit.
+            // The whole body arrived in one read. It needs no size check, because one read is smaller than any body
+            // size limit.
             exchange.requestMemory()
                     .resize((long) Upload.COPIES * first.getContent().remaining());
         } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
@@ -276,7 +284,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         });
     }
 
-    /** Returns false for an expectation that Grizzly refuses. */
+    /**
+     * Sends 100 Continue. Returns false instead if the Expect header has a value other than 100-continue, which Grizzly
+     * rejects.
+     */
     private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
         if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {
             return false;
@@ -318,7 +329,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
     @Override
     public NextAction handleWrite(FilterChainContext filters) {
-        // The codec drops content for HEAD without telling the completion handler.
+        // Do not count the body of a HEAD response. The HTTP codec drops that body without calling the completion
+        // handler.
         if (filters.getMessage() instanceof HttpContent content
                 && content.getContent().hasRemaining()
                 && content.getHttpHeader() instanceof HttpResponsePacket response
@@ -329,7 +341,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             }
             int bytes = content.getContent().remaining();
             exchange.written(bytes);
-            // The container writes content without a handler of its own.
+            // The container sets no completion handler when it writes content, so no handler is overwritten here.
             filters.getTransportContext().setCompletionHandler(countSent(exchange, bytes));
         }
         return filters.getInvokeAction();
@@ -364,7 +376,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return (Exchange) request.getAttribute(Exchange.ATTRIBUTE);
     }
 
-    /** Grizzly blocks a writing thread whenever its sink is not writable. */
+    /**
+     * An output sink that always claims to be writable, because Grizzly blocks the writing thread while a sink is not
+     * writable.
+     */
     private static final class AlwaysWritable implements OutputSink {
 
         @Override

@@ -24,7 +24,10 @@ final class Exchanges {
 
     private static final Logger LOG = System.getLogger(Exchanges.class.getName());
 
-    /** A long poll keeps about 30 KiB, so all together keep less than a tenth of the heap. */
+    /**
+     * The node allows one long poll per this many bytes of heap. A long poll uses about 30 KiB, so all long polls
+     * together use less than a tenth of the heap.
+     */
     private static final int HEAP_BYTES_PER_LONG_POLL = 384 << 10;
 
     private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
@@ -61,12 +64,16 @@ final class Exchanges {
         try {
             workers.execute(() -> runInApplication(task));
         } catch (RejectedExecutionException e) {
-            // A future would hand this failure to its dependents on the calling thread, which may be the journal's.
+            // Do not rethrow. A future would then run its dependent stages on the calling thread, which may be the
+            // journal thread.
             LOG.log(Level.DEBUG, "The HTTP server has stopped and closed its connections", e);
         }
     }
 
-    /** JSON-B and JAX-RS find their providers through the thread's class loader. */
+    /**
+     * Runs the task with the application's class loader, because JSON-B and JAX-RS find their providers through the
+     * thread's context class loader.
+     */
     private static void runInApplication(Runnable task) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -84,7 +91,7 @@ final class Exchanges {
         return exchange;
     }
 
-    /** @throws BrokerException {@link Reason#BROKER_BUSY} */
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many long polls are waiting */
     void beginLongPoll() {
         if (!longPolls.tryAcquire()) {
             throw HttpLimit.LONG_POLLS.refusal(longPollsMax);
@@ -96,9 +103,10 @@ final class Exchanges {
     }
 
     /**
-     * Counts the request line and headers of an open request. Large ones leave a quarter of the limit to the others.
+     * Counts a request's line and headers against the node's header memory limit. Requests with large headers may fill
+     * only three quarters of the limit, which leaves room for other requests.
      *
-     * @throws BrokerException {@link Reason#BROKER_BUSY}
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if the limit would be exceeded
      */
     void acquireHead(long bytes) {
         long limit = bytes > Connections.SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
@@ -113,7 +121,10 @@ final class Exchanges {
         headBytes.addAndGet(-acquiredHeadBytes);
     }
 
-    /** Disconnects stalled clients, and frees what closed connections held. Called once in each {@link StallDetector#TICK}. */
+    /**
+     * Disconnects stalled clients, and releases the memory of closed connections. Called once per
+     * {@link StallDetector#TICK}.
+     */
     void check() {
         boolean areRequestsContended = requests.isContended();
         boolean areResponsesContended = responses.isContended();

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One share of the memory budget as HTTP uses it. Large bodies wait in order of arrival and leave an eighth of the share
- * free. Small ones bypass that queue, so that clients with large messages do not delay the others.
+ * Charges HTTP bodies to one share of the memory budget. Large bodies queue for memory in order of arrival, and must
+ * leave an eighth of the share free. Small bodies bypass that queue, so that clients with large messages do not delay
+ * other clients.
  *
  * <p>Thread-safe.
  */
@@ -20,16 +21,22 @@ public final class HttpMemory {
     /** A body of this size fits in a socket's buffer, so it rarely stays in memory. */
     static final int TINY_BYTES = 64 << 10;
 
-    /** Long enough for a stalled client ahead in the queue to be disconnected. */
+    /**
+     * How long a request may wait for memory. This is long enough for a stalled client ahead in the queue to be
+     * disconnected.
+     */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     private final MemoryAccount account;
     private final long headroom;
 
-    /** The part of the account's bytes that did not go through its queue. */
+    /** The bytes that were charged to the account without waiting in the account's queue. */
     private final AtomicLong bypassBytes = new AtomicLong();
 
-    /** The memory that waiting requests use. Charging it to the account would block their own reservations. */
+    /**
+     * The memory that requests already hold while they wait for more. It is not charged to the account, because the
+     * charge would block the reservations that these requests are waiting for.
+     */
     private final AtomicLong waitingBytes = new AtomicLong();
 
     /** Accessed only by {@link #isContended}. */
@@ -44,25 +51,31 @@ public final class HttpMemory {
         return account.used();
     }
 
-    /** Returns whether a request waits or was refused since the last call, or small bodies alone fill the share. */
+    /**
+     * Returns whether memory is scarce: a request is waiting for memory, a request was rejected since the last call, or
+     * small bodies alone fill the share.
+     */
     boolean isContended() {
         long before = refusalsSeen;
         refusalsSeen = account.refusals();
         return account.waiting() > 0 || refusalsSeen > before || bypassBytes.get() > account.limit();
     }
 
-    /** Whether bodies that could neither wait nor be refused use more than twice the share. */
+    /**
+     * Returns whether the bodies that bypassed the queue use more than twice the share. This is possible because bytes
+     * that are already in memory are charged even beyond the limit.
+     */
     boolean isExhausted() {
         return bypassBytes.get() > 2 * account.limit();
     }
 
-    /** The bytes that one body holds. */
+    /** The memory that is charged to the share for one request or response body. */
     public final class Charge {
 
         /** Guarded by {@code this}, as are the other fields. */
         private long bytes;
 
-        /** Invariant: at most {@link #bytes}. */
+        /** The part of this charge that bypassed the queue. Invariant: at most {@link #bytes}. */
         private long bypassed;
 
         private boolean isClosed;
@@ -87,7 +100,10 @@ public final class HttpMemory {
             return mayBypass;
         }
 
-        /** Grows the charge of a body that cannot wait. The body may exceed the share if it is the only large one. */
+        /**
+         * Grows the charge of a body that cannot wait for memory, or throws if there is no room. The body may exceed
+         * the share if no other large body is charged.
+         */
         public synchronized void growToOrRefuse(long total) {
             if (total <= TINY_BYTES || tryGrowTo(total)) {
                 return;
@@ -121,8 +137,8 @@ public final class HttpMemory {
         /**
          * Releases the current charge and waits for {@code total} bytes. The future completes on the executor.
          *
-         * @param heldBytes what the request keeps in memory while it waits
-         * @return fails with BROKER_BUSY if the wait is too long or too many wait
+         * @param heldBytes the bytes that the request keeps in memory while it waits
+         * @return a future that fails with BROKER_BUSY if the wait times out or too many requests are waiting
          */
         CompletableFuture<Void> await(long total, long heldBytes, Executor executor) {
             resize(0);
@@ -134,7 +150,8 @@ public final class HttpMemory {
                 waitingBytes.addAndGet(-heldBytes);
                 return CompletableFuture.failedFuture(refusal());
             }
-            // A body near or above the limit would otherwise wait for an empty share, which may never happen.
+            // Cap the reservation. Otherwise a body about as large as the share, or larger, would wait until the share
+            // is completely unused, which may never happen.
             Reservation reservation = account.reserve(Math.min(total + headroom, account.limit() - 2 * headroom));
             return reservation
                     .granted(executor)

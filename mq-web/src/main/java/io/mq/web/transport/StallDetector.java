@@ -11,10 +11,16 @@ final class StallDetector {
 
     static final Duration TICK = Duration.ofMillis(250);
 
-    /** Longer than an outage that a TCP connection usually survives. */
+    /**
+     * How long a client may transfer nothing before it is disconnected. This is longer than the outages that a TCP
+     * connection usually survives.
+     */
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-    /** While others need its memory, a client must move {@link #STEP_BYTES} in this time: about 50 KiB/s. */
+    /**
+     * While other requests need memory, a client must send or read {@link #STEP_BYTES} in this time, which is about 50
+     * KiB/s.
+     */
     private static final Duration STEP_MAX = Duration.ofSeconds(5);
 
     private static final int STEP_BYTES = 256 << 10;
@@ -37,7 +43,10 @@ final class StallDetector {
         }
     }
 
-    /** Counts a tick of waiting for the client, and returns whether it is to be disconnected. */
+    /**
+     * Records that the node has waited one more tick for the client, and returns whether the client must be
+     * disconnected.
+     */
     synchronized boolean tick(boolean isMemoryContended) {
         idleTicks++;
         stepTicks++;

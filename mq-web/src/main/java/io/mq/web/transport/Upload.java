@@ -18,10 +18,13 @@ final class Upload {
     /** A body is in memory four times: as received, decoded, as a message and in its batch. */
     static final int COPIES = 4;
 
-    /** A larger body is kept only for a caller who has signed in. */
+    /** The most body bytes to buffer before the caller must be authenticated. */
     private static final int ANONYMOUS_BYTES_MAX = HttpMemory.TINY_BYTES / COPIES;
 
-    /** A refused body is read up to this size, because a client that is still sending never sees the response. */
+    /**
+     * The body of a rejected request is read and discarded up to this size, because a client sees the error response
+     * only after it has finished sending.
+     */
     private static final long DISCARDED_BYTES_MAX = 64 << 20;
 
     private static final CompletableFuture<Void> READY = CompletableFuture.completedFuture(null);
@@ -63,7 +66,10 @@ final class Upload {
         }
     }
 
-    /** Completes, at once or on a worker thread, when more may be read. Never fails: a refused body is discarded. */
+    /**
+     * Returns a future that completes, immediately or on a worker thread, when more of the body may be read. The future
+     * never fails: if the request is rejected, the rest of its body is discarded.
+     */
     CompletableFuture<Void> whenReadyForMore() {
         if (isRefused()) {
             return READY;
@@ -80,8 +86,9 @@ final class Upload {
     }
 
     /**
-     * Charges only what has arrived, so that a slow sender holds little. Once the share is full, waits for the whole body's
-     * memory at once: bodies that each waited for a little more would wait for each other.
+     * Charges only the bytes that have arrived, so that a slow sender holds little memory. Once the memory share is
+     * full, waits for enough memory for the whole body. If several uploads each held some memory and waited for a
+     * little more, they could deadlock.
      */
     private CompletableFuture<Void> charge() {
         HttpMemory.Charge memory = exchange.requestMemory();
@@ -106,7 +113,7 @@ final class Upload {
         return isRefused() && receivedBytes > DISCARDED_BYTES_MAX;
     }
 
-    /** The whole body; empty if it was refused. */
+    /** Returns the whole body, or an empty buffer if the request was rejected. */
     @SuppressWarnings("ByteBufferBackingArray") // Each block starts at index 0 of its array.
     Buffer finish(MemoryManager<?> buffers) {
         exchange.requestMemory().resize(COPIES * body.size());

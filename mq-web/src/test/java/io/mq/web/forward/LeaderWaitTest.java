@@ -32,7 +32,7 @@ class LeaderWaitTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TOPICS = "/api/v1/topics";
 
-    /** More than the fixture has worker threads. */
+    /** Exceeds the number of worker threads in the fixture. */
     private static final int CLIENTS = 6;
 
     private final KnownLeadership leadership = new KnownLeadership();
