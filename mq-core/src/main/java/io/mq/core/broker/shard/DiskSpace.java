@@ -114,8 +114,8 @@ public final class DiskSpace {
     private BrokerException full() {
         return BrokerException.of(
                         Reason.DISK_FULL,
-                        "the broker's disk has %d bytes free and reserves %d; consume messages so that retention can free space, delete topics, or add space"
-                                .formatted(usableBytes, freeBytesMin),
+                        "the broker's disk has %d bytes free, of which %d are reserved (mq.storage.free-bytes-min) and up to %d are needed for writes in progress; shorten retention, delete topics, or add space"
+                                .formatted(usableBytes, freeBytesMin, COPIES * (taken.get() + takenBefore)),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }

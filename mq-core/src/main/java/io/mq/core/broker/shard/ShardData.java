@@ -162,7 +162,7 @@ public final class ShardData implements Closeable {
     private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
         return new StartupException(
                 StartupFailure.DISK_FULL,
-                "the disk of %s is too full to replay the journal; free some space and start again"
+                "the disk of %s is too full for recovery, which needs space for a new journal file (mq.journal.file-bytes, 64 MiB by default), a checkpoint and the messages that it replays; free some space and start again"
                         .formatted(directory.root()),
                 cause);
     }
