@@ -16,6 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +124,48 @@ class SlowClientsTest {
             node.passTenSeconds();
             return responses.waiting() == 0 && responses.used() == 0;
         });
+    }
+
+    @Test
+    void requestsThatWaitForASlowScrapeHoldNoThread() throws IOException {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<MetricSnapshots> scraped = new CompletableFuture<>();
+        node.metrics.register((MultiCollector) () -> {
+            started.complete(null);
+            return scraped.join();
+        });
+        try {
+            for (int i = 0; i < 8; i++) {
+                open(request("GET /metrics", 0, ""));
+            }
+            started.join();
+
+            assertBystanderIsServed();
+        } finally {
+            scraped.complete(new MetricSnapshots());
+        }
+        for (Socket client : clients) {
+            assertThat(client.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void pipeliningConnectionsTakeTurns() throws IOException {
+        int pipelined = 200;
+        CompletableFuture<Void> allSent = new CompletableFuture<>();
+        Queue<String> served = new ConcurrentLinkedQueue<>();
+        node.beforeResponse = path -> {
+            allSent.join();
+            served.add(path);
+        };
+        for (int i = 0; i < 8; i++) {
+            open(request("GET /metrics/topic/t" + i, 0, "").repeat(pipelined));
+        }
+        allSent.complete(null);
+        await().atMost(TIMEOUT).until(() -> served.size() >= pipelined);
+
+        // There are more connections than threads, yet all are served before any pipeline can have ended.
+        assertThat(served.stream().limit(pipelined).distinct()).hasSize(8);
     }
 
     @Test

@@ -44,6 +44,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.glassfish.grizzly.http.server.HttpServer;
@@ -62,6 +63,11 @@ import org.glassfish.jersey.servlet.ServletContainer;
 public final class WebFixture implements AutoCloseable {
 
     private static final String WORKERS = "http-worker";
+
+    final PrometheusRegistry metrics = new PrometheusRegistry();
+
+    /** Called on a worker thread with the request path, before each response is written. */
+    volatile Consumer<String> beforeResponse = path -> {};
 
     private final Broker broker;
     private final ExchangeFilter exchanges;
@@ -121,7 +127,7 @@ public final class WebFixture implements AutoCloseable {
                 bind(broker).to(Broker.class);
                 bind(configuration).to(Configuration.class);
                 bind(NodeTls.NONE).to(NodeTls.class);
-                bind(new PrometheusRegistry()).to(PrometheusRegistry.class);
+                bind(metrics).to(PrometheusRegistry.class);
                 bind(LongTimeoutForwarderBean.class).to(HttpForwarderBean.class).in(Singleton.class);
                 bindFactory(ResponderOfRequest.class).to(Responder.class).in(RequestScoped.class);
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
@@ -200,6 +206,7 @@ public final class WebFixture implements AutoCloseable {
                 .register(beans)
                 .register(
                         (ContainerResponseFilter) (request, response) -> {
+                            beforeResponse.accept(request.getUriInfo().getPath());
                             if (!Thread.currentThread().getName().startsWith(WORKERS)) {
                                 foreignThreads.add(request.getUriInfo().getPath() + " on "
                                         + Thread.currentThread().getName());

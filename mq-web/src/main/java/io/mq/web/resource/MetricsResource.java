@@ -23,6 +23,9 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
 import jakarta.ws.rs.core.Variant;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import io.mq.web.transport.SerialRequests;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 /** Exposes the metrics of the node and of single topics. */
 @Path("/")
@@ -31,7 +34,8 @@ public class MetricsResource {
 
     private static final ExpositionFormats FORMATS = ExpositionFormats.init();
 
-    private static final Object SCRAPING = new Object();
+    /** With many topics, a scrape allocates tens of megabytes. */
+    private static final SerialRequests SCRAPES = new SerialRequests();
 
     private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
 
@@ -44,6 +48,9 @@ public class MetricsResource {
 
     @Inject
     private Session session;
+
+    @Inject
+    private Responder responder;
 
     /** A topic's current size, and its traffic since the node started. */
     public record TopicMetrics(
@@ -61,20 +68,19 @@ public class MetricsResource {
     /** Always returns a text format, because scrapers that prefer another format also accept text. */
     @GET
     @ExtraParameters("")
-    public Response all(@Context Request request) {
+    public CompletionStage<Response> all(@Context Request request) {
         session.requireClusterVisible();
         Variant preferred = request.selectVariant(WRITTEN);
         ExpositionFormatWriter writer =
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
-        StreamingOutput body = out -> {
-            // With many topics a scrape allocates tens of megabytes, so only one scrape runs at a time. The write goes
-            // to memory and never blocks on the client.
-            synchronized (SCRAPING) {
-                writer.write(out, registry.scrape());
-            }
-        };
+        return SCRAPES.submit(() -> scrape(writer), responder.exchange().executor());
+    }
+
+    private Response scrape(ExpositionFormatWriter writer) {
+        MetricSnapshots metrics = registry.scrape();
+        StreamingOutput body = out -> writer.write(out, metrics);
         return Response.ok(body)
                 .header(HttpHeaders.CONTENT_TYPE, writer.getContentType())
                 .build();

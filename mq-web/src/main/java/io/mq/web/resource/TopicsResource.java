@@ -31,6 +31,8 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriBuilder;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
+import io.mq.web.transport.SerialRequests;
+import io.mq.core.overview.Sample;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -53,7 +55,8 @@ public class TopicsResource {
             "lag", TopicSummary::lag,
             "dead", TopicSummary::dead);
 
-    private static final Object DESCRIBING = new Object();
+    /** The descriptions of all partitions may take megabytes. */
+    private static final SerialRequests LISTINGS = new SerialRequests();
 
     @Inject
     private Session session;
@@ -80,24 +83,17 @@ public class TopicsResource {
     @GET
     @CaughtUp
     public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
-        List<Gauges.TopicReading> topics = readings(asked);
-        return responder.of(session.watch().sample(), sample -> {
-            Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
-            return new TopicList(
-                    page.items(),
-                    topics.size(),
-                    EnumNames.given(page.nextToken()).orElse(null));
-        });
+        return responder.after(session.watch().sample())
+                .thenCompose(sample -> LISTINGS.submit(() -> page(asked, sample), responder.exchange().executor()));
     }
 
-    /** Runs for one request at a time, because the descriptions of all partitions may take megabytes. */
-    private List<Gauges.TopicReading> readings(ListParameters asked) {
-        synchronized (DESCRIBING) {
-            return session.topics().stream()
-                    .filter(each -> asked.admits(each.topic().name()))
-                    .map(TopicDescription::reading)
-                    .toList();
-        }
+    private TopicList page(ListParameters asked, Sample sample) {
+        List<Gauges.TopicReading> topics = session.topics().stream()
+                .filter(each -> asked.admits(each.topic().name()))
+                .map(TopicDescription::reading)
+                .toList();
+        Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
+        return new TopicList(page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
     }
 
     @GET

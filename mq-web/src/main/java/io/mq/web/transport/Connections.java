@@ -142,12 +142,12 @@ final class Connections extends ConnectionProbe.Adapter {
         }
     }
 
-    /** Records that all bytes read from the connection have been parsed. */
-    void parsed(Connection connection) {
+    /** Records that all bytes read from the connection have been parsed, and returns how many were new. */
+    long parsed(Connection connection) {
         Client client = open.get(connection);
-        if (client != null) {
-            unparsedBytes.addAndGet(-client.unparsedBytes().getAndSet(0));
-        }
+        long bytes = client == null ? 0 : client.unparsedBytes().getAndSet(0);
+        unparsedBytes.addAndGet(-bytes);
+        return bytes;
     }
 
     void closed(Connection connection) {

@@ -196,7 +196,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             // Pipelined requests may still be in the read buffer.
             return filters.getStopAction();
         }
-        connections.parsed(filters.getConnection());
+        boolean isPipelined = connections.parsed(filters.getConnection()) == 0;
         HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
         Exchange exchange = exchangeOf(request);
         if (exchange == null) {
@@ -204,6 +204,11 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             if (before != null && !before.whenSent().isDone()) {
                 // Wait until the previous response is sent. Otherwise responses would pile up in memory for a client
                 // that sends requests but never reads.
+                return suspend(filters, before.whenSent(), filters::resume);
+            }
+            if (before != null && isPipelined) {
+                // Let other connections go first. Otherwise this thread would serve the client's whole pipeline.
+                LATEST.remove(request.getProcessingState().getHttpContext());
                 return suspend(filters, before.whenSent(), filters::resume);
             }
             if (connections.hasUnreadResponses(

@@ -1,0 +1,44 @@
+package io.mq.web.transport;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Runs an expensive step for one request at a time, in order of arrival. Waiting requests hold no thread. With a lock,
+ * they could occupy all HTTP worker threads and block even health checks.
+ *
+ * <p>Thread-safe.
+ */
+public final class SerialRequests {
+
+    /** The container uses about 30 KiB for each waiting request. */
+    static final int WAITING_MAX = 128;
+
+    private final Semaphore permits = new Semaphore(WAITING_MAX);
+
+    /** Completes when the most recently submitted step has finished. Guarded by {@code this}. */
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
+    /**
+     * Runs the step on the executor after all earlier steps.
+     *
+     * @throws io.mq.core.error.BrokerException {@code BROKER_BUSY} if too many requests are waiting
+     */
+    public synchronized <T> CompletionStage<T> submit(Supplier<T> step, Executor executor) {
+        if (!permits.tryAcquire()) {
+            throw HttpLimit.SERIAL_REQUESTS.refusal(WAITING_MAX);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        last = last.thenRunAsync(
+                () -> {
+                    // Completing the result also writes the response, so the next step waits for that too.
+                    var unused = result.completeAsync(step, Runnable::run);
+                    permits.release();
+                },
+                executor);
+        return result;
+    }
+}

@@ -1,0 +1,39 @@
+package io.mq.web.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class SerialRequestsTest {
+
+    private final SerialRequests requests = new SerialRequests();
+    private final Queue<Runnable> workers = new ArrayDeque<>();
+
+    @Test
+    void nextStepGetsAThreadOnlyAfterThePreviousHasEndedEvenWithAFailure() {
+        var failing = requests.submit(() -> Integer.parseInt("x"), workers::add);
+        var next = requests.submit(() -> 2, workers::add);
+        assertThat(workers).hasSize(1);
+
+        workers.remove().run();
+        workers.remove().run();
+
+        assertThat(failing).isCompletedExceptionally();
+        assertThat(next).isCompletedWithValue(2);
+    }
+
+    @Test
+    void requestsBeyondTheLimitAreRefusedUntilOneHasEnded() {
+        for (int i = 0; i < SerialRequests.WAITING_MAX; i++) {
+            assertThat(requests.submit(() -> 1, workers::add)).isNotDone();
+        }
+        assertThatThrownBy(() -> requests.submit(() -> 1, workers::add)).hasMessageContaining("'http-serial-requests'");
+
+        workers.remove().run();
+
+        assertThat(requests.submit(() -> 1, workers::add)).isNotDone();
+    }
+}
