@@ -44,6 +44,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import jakarta.servlet.Filter;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -76,6 +78,7 @@ public final class WebFixture implements AutoCloseable {
     /** Responses that JAX-RS handled outside the HTTP worker threads. */
     private final Set<String> foreignThreads = ConcurrentHashMap.newKeySet();
 
+    private final ExecutorService workers = DeferredCompletion.workers(WORKERS, 4);
     private final HttpServer server = new HttpServer();
     private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
 
@@ -135,9 +138,8 @@ public final class WebFixture implements AutoCloseable {
         };
         HttpAuthenticator authenticator = new HttpAuthenticator(sessions);
         WebappContext context = new WebappContext("mq");
-        FilterRegistration front = context.addFilter("front", new FrontFilter(authenticator));
-        front.setAsyncSupported(true);
-        front.addMappingForUrlPatterns(EnumSet.of(DispatcherType.REQUEST), "/*");
+        filter(context, new DeferredCompletion());
+        filter(context, new FrontFilter(authenticator));
         serve(context, new ApiApplication(), beans);
         serve(context, new MetricsApplication(), beans);
         context.addServlet("openapi", new OpenApiPage()).addMapping(OpenApiPage.PATH);
@@ -147,11 +149,7 @@ public final class WebFixture implements AutoCloseable {
         listener.setUriEncoding("ISO-8859-1");
         listener.setMaxHttpHeaderSize(1 << 18);
         listener.getTransport().setIOStrategy(WorkerThreadIOStrategy.getInstance());
-        listener.getTransport()
-                .setWorkerThreadPoolConfig(ThreadPoolConfig.defaultConfig()
-                        .setPoolName(WORKERS)
-                        .setCorePoolSize(4)
-                        .setMaxPoolSize(4));
+        listener.getTransport().setWorkerThreadPool(workers);
         server.addListener(listener);
         // HttpServerListener installs these probes in production.
         server.getServerConfiguration()
@@ -199,6 +197,12 @@ public final class WebFixture implements AutoCloseable {
         public Responder get() {
             return new HttpAuthenticator().responder(request);
         }
+    }
+
+    private static void filter(WebappContext context, Filter filter) {
+        FilterRegistration registration = context.addFilter(filter.getClass().getSimpleName(), filter);
+        registration.setAsyncSupported(true);
+        registration.addMappingForUrlPatterns(EnumSet.of(DispatcherType.REQUEST), "/*");
     }
 
     private void serve(WebappContext context, Application application, AbstractBinder beans) {
@@ -253,6 +257,7 @@ public final class WebFixture implements AutoCloseable {
     public void close() throws IOException {
         exchanges.close();
         server.shutdownNow();
+        workers.shutdown();
         broker.close();
         assertThat(foreignThreads).isEmpty();
     }
