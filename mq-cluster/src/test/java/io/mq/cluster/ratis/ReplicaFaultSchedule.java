@@ -370,7 +370,7 @@ final class ReplicaFaultSchedule {
 
     private void awaitAgreement() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
-            // A replica whose fsyncs were set to fail may have failed only now, if it had nothing to fsync earlier.
+            // An injected fsync error stops a replica only at its next write, so restart stopped replicas again.
             startWhatHasFailed();
             reopenWhereDue();
             assertThat(group.running().stream()

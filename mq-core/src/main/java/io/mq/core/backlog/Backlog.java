@@ -315,8 +315,8 @@ public final class Backlog {
     }
 
     /**
-     * Drops the dead messages whose dead letters were in a partition that has been deleted. Messages that were already
-     * redriven stay in the queue, and are read from their original records if those still exist.
+     * Handles the deletion of a dead-letter partition by forgetting the messages that were moved there. Messages that
+     * were already redriven stay in the queue, and are read from their original records if those still exist.
      */
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);

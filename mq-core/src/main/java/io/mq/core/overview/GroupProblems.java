@@ -13,7 +13,7 @@ public final class GroupProblems {
 
     /**
      * Returns the problems that name one of the given topics. A problem that names no topic is omitted, because it
-     * could concern any topic.
+     * could reveal something about a topic that the caller may not see.
      */
     public static List<String> about(Collection<String> topics, List<String> problems) {
         return problems.stream()

@@ -167,7 +167,10 @@ public final class QueueSession {
                 });
     }
 
-    /** Calls {@link QueueOperations#kept}. The request names no group, so a permission on the topic is enough. */
+    /**
+     * Fetches unsettled messages that queue groups copied before retention deleted them from the partition. The request
+     * names no group, so a permission on the topic is enough.
+     */
     public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
         return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))
                 .thenApply(page -> {

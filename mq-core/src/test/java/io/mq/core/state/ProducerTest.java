@@ -104,8 +104,8 @@ class ProducerTest {
         open(ID);
         assertRefused(batch(partition, 1, 1, 1), Reason.SEQUENCE_GAP, "found 1", "starting at 0");
         append(0, 3);
-        assertRefused(batch(partition, 1, 4, 1), Reason.SEQUENCE_GAP, "found 4", "from 3");
-        assertRefused(batch(partition, 1, 2, 2), Reason.SEQUENCE_GAP, "found 2", "from 3");
+        assertRefused(batch(partition, 1, 4, 1), Reason.SEQUENCE_GAP, "found 4", "starting at 3");
+        assertRefused(batch(partition, 1, 2, 2), Reason.SEQUENCE_GAP, "found 2", "starting at 3");
     }
 
     @Test

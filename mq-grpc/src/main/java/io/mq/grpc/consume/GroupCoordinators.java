@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Connects consumers to their group coordinators, on this node or on another. The Join calls of all proxy members share
- * connections, because they carry no message data and so cannot delay each other.
+ * Connects consumers to their group coordinators, on this node or on another. This node makes one Join call
+ * to the coordinator for each consumer. These calls carry no messages, so they can share a connection.
  *
  * <p>Thread-safe.
  */

@@ -144,7 +144,7 @@ public final class MessageBody implements BodySource {
         return CompletableFuture.completedFuture(ByteBuffer.wrap(piece.toByteArray()));
     }
 
-    /** Writes one piece. The decoder stops at a character boundary when its output buffer is full. */
+    /** Writes the next chunk of the bytes as JSON-escaped text. A chunk never ends in the middle of a character. */
     private static void writeEscaped(ByteBuffer bytes, ByteArrayOutputStream piece) {
         CharBuffer text = CharBuffer.allocate(Math.min(PIECE_BYTES / 6, bytes.remaining()));
         UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).decode(bytes, text, true);

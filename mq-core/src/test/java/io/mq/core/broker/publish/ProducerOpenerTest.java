@@ -159,8 +159,8 @@ class ProducerOpenerTest {
     }
 
     /**
-     * An open request that the client has abandoned can arrive late through another node. It names an outdated previous
-     * epoch, and must be rejected.
+     * A request to open a producer can arrive late through another node, after the client has retried it. The producer
+     * has a newer epoch by then, so the late request must be rejected.
      */
     @Test
     void epochThatIsToFollowAnEarlierOneDoesNotBegin() {
