@@ -6,9 +6,11 @@ import io.mq.core.session.Session;
 import io.mq.web.representation.TopicJson.TopicDetails;
 import io.mq.web.representation.TopicJson.TopicPartition;
 import io.mq.web.request.ExtraParameters;
+import io.mq.web.transport.SerialRequests;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -24,8 +26,6 @@ import jakarta.ws.rs.core.StreamingOutput;
 import jakarta.ws.rs.core.Variant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import io.mq.web.transport.SerialRequests;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 /** Exposes the metrics of the node and of single topics. */
 @Path("/")

@@ -3,6 +3,7 @@ package io.mq.web.resource;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.overview.Gauges;
+import io.mq.core.overview.Sample;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.ShreddedTopic;
@@ -13,6 +14,7 @@ import io.mq.web.representation.TopicJson.TopicList;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import io.mq.web.representation.TopicJson.TopicSummary;
 import io.mq.web.request.OriginAttribute;
+import io.mq.web.transport.SerialRequests;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -31,8 +33,6 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriBuilder;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
-import io.mq.web.transport.SerialRequests;
-import io.mq.core.overview.Sample;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -83,8 +83,10 @@ public class TopicsResource {
     @GET
     @CaughtUp
     public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
-        return responder.after(session.watch().sample())
-                .thenCompose(sample -> LISTINGS.submit(() -> page(asked, sample), responder.exchange().executor()));
+        return responder
+                .after(session.watch().sample())
+                .thenCompose(sample -> LISTINGS.submit(
+                        () -> page(asked, sample), responder.exchange().executor()));
     }
 
     private TopicList page(ListParameters asked, Sample sample) {
@@ -93,7 +95,8 @@ public class TopicsResource {
                 .map(TopicDescription::reading)
                 .toList();
         Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
-        return new TopicList(page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
+        return new TopicList(
+                page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
     }
 
     @GET

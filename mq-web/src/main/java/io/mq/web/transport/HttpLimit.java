@@ -7,9 +7,16 @@ import java.util.Map;
 
 /** The HTTP limits that are not shares of the memory budget. */
 enum HttpLimit {
-    CONNECTIONS("http-connections", "HTTP connections are open", "reuse or close connections, or raise the heap (-Xmx)"),
-    LONG_POLLS("http-long-polls", "REST requests wait for messages", "try again later, consume over gRPC, or raise the heap (-Xmx)"),
-    HEADERS("http-headers", "bytes may be used for the URLs and headers of open requests", "try again later, or raise the heap (-Xmx)"),
+    CONNECTIONS(
+            "http-connections", "HTTP connections are open", "reuse or close connections, or raise the heap (-Xmx)"),
+    LONG_POLLS(
+            "http-long-polls",
+            "REST requests wait for messages",
+            "try again later, consume over gRPC, or raise the heap (-Xmx)"),
+    HEADERS(
+            "http-headers",
+            "bytes may be used for the URLs and headers of open requests",
+            "try again later, or raise the heap (-Xmx)"),
     SERIAL_REQUESTS("http-serial-requests", "requests for this resource are waiting", "try again later");
 
     private final String label;
@@ -25,8 +32,7 @@ enum HttpLimit {
     BrokerException refusal(long max) {
         return BrokerException.of(
                         Reason.BROKER_BUSY,
-                        "%d %s at this node, which is the limit '%s'; %s"
-                                .formatted(max, counted, label, advice),
+                        "%d %s at this node, which is the limit '%s'; %s".formatted(max, counted, label, advice),
                         Map.of("limit", label, "max", Long.toString(max)))
                 .retryAfter(Duration.ofSeconds(1));
     }
