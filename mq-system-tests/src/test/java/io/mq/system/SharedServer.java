@@ -9,6 +9,7 @@ import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.TopicSummary;
 import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.AtExit;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -70,9 +71,8 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         if (options == null) {
             configure(Files.createTempDirectory(Path.of("target"), "shared-server")
                     .toAbsolutePath());
-            // JUnit closes the values in its root store after the last test class, which kills the node.
-            AutoCloseable killer = () -> process.kill();
-            context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(SharedServer.class, killer);
+            // JUnit's root store would not do: with several forks, Failsafe closes that store after each test class.
+            AtExit.run("kill-shared-server", () -> process.kill());
         }
         running();
     }
