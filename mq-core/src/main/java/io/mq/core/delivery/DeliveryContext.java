@@ -74,6 +74,14 @@ public record DeliveryContext(
         }
     }
 
+    /**
+     * Runs a task of a reader that is {@code backlog} messages behind. It takes turns with the tasks of readers that are
+     * less far behind, instead of making them wait (see {@link FairExecutor}).
+     */
+    public void execute(long backlog, Runnable read) {
+        execute(new FairExecutor.CatchUp(backlog, read));
+    }
+
     long nanoTime() {
         return nanoClock.getAsLong();
     }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
@@ -199,11 +200,16 @@ public final class MessageFetcher {
                 ? after
                 : after.thenCompose(done -> awaitGrowth(
                         call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
-        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), context::execute)
+        Executor inTurn = task -> context.execute(backlog(call.partition(), offset), task);
+        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), inTurn)
                 .exceptionally(failure -> {
                     call.answer().completeExceptionally(failure);
                     return null;
                 });
+    }
+
+    private long backlog(PartitionId partition, long offset) {
+        return Math.max(0, state.log(partition).map(SegmentLog::end).orElse(0L) - offset);
     }
 
     private <T> void completeOrContinue(Call<T> call, Step<T> step) {
