@@ -37,8 +37,10 @@
   </modules>
 
   <properties>
-    <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms256m</argLine>
+    <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
+         Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.
+         .mvn/jvm.config does the same for Maven, which loads a new copy of Error Prone for each compilation. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms256m</argLine>
     <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>

@@ -39,6 +39,8 @@ public record ServerOptions(
     /** These options cut the CPU time of startup to a third. Most tests do not depend on throughput or memory use. */
     private static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
+            // The option above would otherwise shrink the code cache to 48 MB.
+            "-XX:ReservedCodeCacheSize=240m",
             // Compile methods later than usual. Most startup code runs too rarely for compilation to pay off.
             "-XX:Tier3InvocationThreshold=800",
             "-XX:Tier3MinInvocationThreshold=400",
