@@ -30,16 +30,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The delivery state of one queue group in one partition. The group has not read the messages at or after
- * {@link #next}. Below that offset, each unsettled or dead message has a {@link Slot}, and a completed message uses no
- * memory.
+ * The delivery state of one queue group in one partition. The backlog covers the messages that the group has read from
+ * the log, which are those below offset {@link #next}. It keeps a {@link Slot} for each unsettled or dead message, and
+ * nothing for a completed message.
  *
  * <p>Only the state machine's thread changes a backlog. Any thread may read it.
  */
 public final class Backlog {
     /**
-     * The page number of the head page. A checkpoint stores a backlog as pages, and the head page holds everything
-     * except the slots.
+     * The page number of the head page. A checkpoint stores a backlog as numbered pages. The head page holds the
+     * queue-wide state, and the other pages hold the per-message state (the slots).
      */
     static final long HEAD = -1;
 
@@ -47,8 +47,8 @@ public final class Backlog {
     static final int EMPTY_HEAP_BYTES = 1500;
 
     /**
-     * The heap size of the five maps that a non-empty backlog may have. They hold keys, members, leases, message
-     * attributes with a failure reason, and message attributes without one.
+     * The fixed heap overhead of the hash maps in a non-empty backlog. There are up to five maps: two in
+     * {@code KeyOrder} and three in {@code Slots}.
      */
     static final int MAPS_HEAP_BYTES = 5 * ShrinkingMap.HEAP_BYTES;
 
@@ -65,8 +65,9 @@ public final class Backlog {
     private long next;
 
     /**
-     * The log and start offset of the last call to {@link #needing}. A call with the same arguments resumes the scan at
-     * {@link #lastNeeding}. Both fields are only a cache, and are not replicated.
+     * The {@code log} and {@code start} arguments of the last call to {@link #needing}. If the next call has the same
+     * arguments, it resumes scanning at offset {@link #lastNeeding} instead of starting over. Both fields are only a
+     * local cache, and are not replicated.
      */
     private Place lastLimit;
 
@@ -76,8 +77,9 @@ public final class Backlog {
      * A summary of the backlog, used to plan the next lease command.
      *
      * @param allowance the number of messages that the circuit breaker allows to be leased
-     * @param heldMax the {@link Granted#heldMax} of the first ready message
-     * @param isDue whether a lease, delay or TTL may have run out, or a redrive has messages to put back into the queue
+     * @param heldMax the most messages that a consumer may hold if it is to receive the first ready message; see
+     *     {@link Granted#heldMax}
+     * @param isDue whether there may be timed work: an expired lease, delay or TTL, or the next messages of a redrive
      */
     public record BacklogSummary(
             long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
@@ -116,8 +118,8 @@ public final class Backlog {
 
     private void admit(Admission admission) {
         if (admission.from() > next) {
-            // A seek moved the queue back after these messages were read from the log. Adding them now would skip the
-            // offsets in between.
+            // Ignore these messages, because a seek has rewound the queue since they were read from the log. Adding
+            // them would skip the offsets from next up to admission.from().
             return;
         }
         for (Arrival arrival : admission.arrivals()) {
@@ -182,7 +184,8 @@ public final class Backlog {
     }
 
     /**
-     * Records the location of each new copy in the slot of the message that was copied.
+     * Called after a copy command has appended its records to the target log. Updates each copied message with the
+     * location of its copy.
      *
      * @param baseOffset the offset at which the command's batch was appended
      */
@@ -211,8 +214,8 @@ public final class Backlog {
     }
 
     /**
-     * Moves the queue to an offset. Messages from that offset on become unread. Before that offset, unsettled messages
-     * are skipped and dead messages are kept.
+     * Moves the queue to an offset. All messages from that offset on will be read from the log anew. Earlier messages
+     * that are still unsettled are skipped. Earlier dead messages stay in the backlog.
      */
     public synchronized void seek(long offset) {
         slots.all()
@@ -228,8 +231,8 @@ public final class Backlog {
     // --- retention ---
 
     /**
-     * Returns the lowest offset in the log whose record must be copied before retention deletes it, or
-     * {@link Long#MAX_VALUE} if there is none.
+     * Returns the offset of the first record in {@code log} that this queue still needs, or {@link Long#MAX_VALUE} if
+     * it needs none. Retention must not delete that record until it has been copied.
      */
     public synchronized long firstNeeded(PartitionId log) {
         return needed(log, Long.MAX_VALUE, 0)
@@ -276,8 +279,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns whether truncating the log to {@code start} drops the message. A dead message, even an edited one, is
-     * dropped together with its dead letter.
+     * Returns whether the message leaves the backlog when {@code log} is truncated to {@code start}. A dead-lettered
+     * message leaves when its dead letter is deleted, even if an edited copy still exists.
      */
     private boolean goesWith(Slot slot, PartitionId log, long start) {
         return slot.status == Status.DEAD_LETTERED
@@ -286,8 +289,9 @@ public final class Backlog {
     }
 
     /**
-     * Returns whether the message's record must survive retention. Retention may delete dead letters. It may also
-     * delete messages that no consumer has tried to process, as it does for log groups.
+     * Returns whether the message's record must be copied before retention deletes it. Dead letters need no copy.
+     * Neither do messages that no consumer has tried to process, unless they are blocked by a message that does need a
+     * copy.
      */
     private boolean needsRecord(Slot slot) {
         return slot.attributes().copy().isPresent()
@@ -315,8 +319,9 @@ public final class Backlog {
     }
 
     /**
-     * Handles the deletion of a dead-letter partition by forgetting the messages that were moved there. Messages that
-     * were already redriven stay in the queue, and are read from their original records if those still exist.
+     * Called when a partition of the dead-letter topic has been deleted. Drops the dead messages whose dead letters
+     * were in that partition. Messages that were already redriven stay in the queue. If such a message was being read
+     * from its dead letter, it falls back to its record in the source topic, provided that the record still exists.
      */
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
@@ -365,8 +370,8 @@ public final class Backlog {
     }
 
     /**
-     * Checks whether a message that the queue has not read yet would be blocked by an earlier unsettled message with
-     * the same key. Returns the message as a blocked item if so, and empty otherwise.
+     * Predicts whether a message that is not in the backlog yet will have to wait for an earlier message with the same
+     * key. Returns the message as a blocked item if so, and empty otherwise.
      */
     public synchronized Optional<Item> blocked(Arrival arrival) {
         return order.firstOf(arrival.key())
@@ -437,8 +442,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns the number of messages that would be left to redrive if these offsets were added to the redrive. An empty
-     * argument stands for all dead and parked messages.
+     * Returns how many messages the redrive would have left after adding the given offsets to it. An empty
+     * {@code Optional} means adding all dead and parked messages.
      */
     public synchronized int redriveRemainingWith(Optional<List<Long>> offsets) {
         return job.remainingWith(offsets);

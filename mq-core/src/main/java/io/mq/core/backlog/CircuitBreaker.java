@@ -16,26 +16,29 @@ final class CircuitBreaker {
     private static final long TRIAL_MILLIS = 10_000;
 
     /**
-     * The minimum number of failed keys that trips the breaker. A smaller number of failures suggests bad messages
-     * rather than a broken consumer. A very low {@code brake_percent} lowers this minimum.
+     * The breaker trips only if at least this many keys have failed, because a few failures suggest bad messages rather
+     * than a broken consumer. If {@code brake_percent + 1} is smaller, that value is used instead.
      */
     private static final int FAILED_KEYS_MIN = 10;
 
     /**
-     * The number of recorded failures that are cleared when a trial message succeeds. With the default settings, two
-     * successful trials reset the breaker. A consumer that still fails nine messages in ten soon trips the breaker
-     * again.
+     * When a trial message succeeds, this many of the recorded failures are turned into successes. With the default
+     * settings, two successful trials close the breaker. If the consumer still fails nine messages in ten, the breaker
+     * soon trips again.
      */
     private static final int FORGIVEN_BY_TRIAL = 10;
 
-    /** Maps each recent key to whether it failed permanently, oldest first. Empty while there are no failures. */
+    /**
+     * The latest outcome of each recently settled message key, oldest first. True means a permanent failure. Keys are
+     * tracked only after a failure, so the map is empty in a healthy queue.
+     */
     private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
     /**
-     * The number of acks before the first entry of {@link #recent}. A queue without failures tracks no keys and only
-     * increments this counter. Each of these acks counts as one successful key, so a few consecutive bad messages do
-     * not trip the breaker. Each outcome that is added to {@code recent} decrements the counter. Invariant:
-     * {@code earlierAcks + recent.size() <= KEYS}.
+     * The number of acks that preceded the outcomes in {@link #recent}. A healthy queue only counts its acks here,
+     * without tracking their keys. The failure rate treats each of these acks as one successful key, so a few bad
+     * messages after many good ones do not trip the breaker. Each outcome added to {@code recent} replaces one of these
+     * acks, so {@code earlierAcks + recent.size() <= KEYS}.
      */
     private int earlierAcks;
 

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
  */
 class CompactAttributes {
     /**
-     * The heap size of an instance without an expiry time. A message cannot gain an expiry time after it enters the
-     * backlog.
+     * The heap size of an instance without an expiry time. This is enough to reserve for a message that has no
+     * attributes yet, because an expiry time is set only when a message enters the backlog.
      */
     static final int HEAP_BYTES = 32;
 
@@ -51,7 +51,10 @@ class CompactAttributes {
         this.copyOffset = attributes.copy().map(Place::offset).orElse(0L);
     }
 
-    /** @param shared interns the part of the attributes that messages have in common */
+    /**
+     * @param shared maps the common part of the attributes to an equal instance that messages share, like
+     *     {@code String.intern}
+     */
     static CompactAttributes of(MessageAttributes attributes, UnaryOperator<MessageAttributes> shared) {
         MessageAttributes common = shared.apply(with(attributes, 0, 0, 0));
         return attributes.expiresAt() == Expiry.NEVER

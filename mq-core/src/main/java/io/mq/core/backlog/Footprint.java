@@ -5,8 +5,10 @@ import java.nio.ByteBuffer;
 /**
  * The estimated heap usage of queue state, in bytes.
  *
- * @param peak the largest size to which the state can grow if no messages, leases, failure reasons or edits are added
- * @param reasons the size of the consumers' failure reasons, including their copies while a checkpoint is written
+ * @param peak the worst-case usage after the current messages have changed state, for example by failing. It does not
+ *     cover new messages, leases, failure reasons or edits.
+ * @param reasons the heap used by the failure reasons that consumers gave, including the serialized copies that writing
+ *     a checkpoint creates
  * @param checkpoint the size of all serialized pages while a checkpoint is written or loaded
  */
 public record Footprint(long used, long peak, long reasons, long checkpoint) {
@@ -19,7 +21,9 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
             + KeyOrder.KEY_HEAP_BYTES
             + CircuitBreaker.KEY_HEAP_BYTES;
 
-    /** The maximum heap overhead of a queue itself, in bytes. It is incurred when the queue gets its first message. */
+    /**
+     * The maximum fixed heap overhead of a queue, in bytes. It is reserved when an empty queue gets its first message.
+     */
     public static final int QUEUE_BYTES_MAX =
             Backlog.EMPTY_HEAP_BYTES + Backlog.MAPS_HEAP_BYTES + Slots.PAGE_HEAP_BYTES;
 
@@ -34,12 +38,13 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
     }
 
     /**
-     * Returns the heap that a checkpoint page will use once it is loaded. The per-key state is not counted, because
-     * messages in several pages can share a key.
+     * Estimates the heap that a checkpoint page will use once it is loaded. The estimate omits the memory for per-key
+     * ordering, because a key that occurs in several pages would be counted several times.
      */
     public static Footprint ofPage(long number, ByteBuffer page) {
         if (number == Backlog.HEAD) {
-            // The history and the circuit breaker use several times their serialized size on the heap.
+            // The head page mainly holds the history and the circuit breaker, which take several times more space on
+            // the heap than in serialized form.
             return of(Backlog.EMPTY_HEAP_BYTES + 6L * page.remaining());
         }
         Slots slots = new Slots();

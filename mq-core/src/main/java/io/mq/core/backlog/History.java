@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts the messages that have left a queue, with one count per final state. Also remembers the latest offset ranges
- * of messages that left without an ack.
+ * Records what became of the messages that have left a queue. It keeps a total for each final state. It also keeps the
+ * most recent offset ranges of messages that were not acked but, for example, skipped or expired.
  */
 final class History {
     private static final int RANGES_MAX = 256;
@@ -23,7 +23,10 @@ final class History {
     private final Deque<Range> ranges = new ArrayDeque<>(0);
     private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
 
-    /** The history is complete from this offset on. Ranges below it may have been evicted. */
+    /**
+     * The final state of every message from this offset on is known. For lower offsets, the entries in {@code ranges}
+     * may have been evicted.
+     */
     private long completeFrom;
 
     void add(long from, long to, DeliveryState end) {

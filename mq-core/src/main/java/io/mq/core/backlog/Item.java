@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  *
  * @param attempts the number of failed delivery attempts
  * @param time the end of the lease or delay, or the time when the message was parked or became dead
- * @param lease the current lease, or the last lease if that expired
+ * @param lease the current lease. An expired lease stays here, so that a late ack can still be accepted.
  * @param behind the offset of the message that blocks this message
  * @param content the location of the message's record
  */

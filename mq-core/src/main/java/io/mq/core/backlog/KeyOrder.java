@@ -23,8 +23,8 @@ final class KeyOrder {
         int leased;
 
         /**
-         * The slot at which the last insertion or removal happened, or null. The next search starts here, so that a
-         * redrive need not scan the whole list for each message.
+         * The slot just before the last change to this list, or null. The search for the next insertion point starts
+         * here, so that a redrive need not scan the whole list for each message.
          */
         Slot recent;
     }
@@ -33,8 +33,8 @@ final class KeyOrder {
     KeyOrder(Slots slots) {
         this.slots = slots;
         if (slots.isEmpty()) {
-            // This case is frequent: each query about a partition that the group has not read yet creates an empty
-            // backlog.
+            // Return early, because empty backlogs are created often: once for each query about a partition that the
+            // group has not read yet.
             return;
         }
         slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {
@@ -61,8 +61,8 @@ final class KeyOrder {
     }
 
     /**
-     * Changes the status of a slot. If the slot was leased, later messages with the same key also lose their leases.
-     * Those lost leases do not count as delivery attempts.
+     * Changes the status of a slot. If this ends the slot's lease, the leases of later messages with the same key are
+     * revoked too, to keep the key in order. A revoked lease does not count as a delivery attempt.
      */
     void move(Slot slot, Status status, long time) {
         if (slot.status == Status.LEASED) {
@@ -178,8 +178,9 @@ final class KeyOrder {
     }
 
     /**
-     * Returns the slot that a blocked slot waits for. This is normally the oldest slot of the key. After a redrive, the
-     * blocked slot may itself be the oldest. It then waits for a later slot of the same key that is still leased.
+     * Returns the message that blocks the given one, which is normally the oldest message with the same key. A redriven
+     * message is the exception. For example, if offset 3 is redriven while offset 7 of the same key is leased, 3 waits
+     * for 7.
      */
     Slot blocker(Slot blocked) {
         Slot first = byKey.get(blocked.key).first;

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Selects the messages to lease to one member: the oldest ready messages, until the next would exceed a limit. */
+/**
+ * Selects the messages to lease to one member. It takes ready messages, oldest first, until a limit on their number or
+ * size is reached.
+ */
 final class LeaseSelection {
     private final LeaseDemand demand;
     private final RetryPolicy retries;
@@ -33,8 +36,8 @@ final class LeaseSelection {
     }
 
     /**
-     * Adds the messages that are blocked behind the selected messages. The keys take turns, so that no key fills the
-     * whole batch.
+     * Extends the selection with later messages of the selected keys, for a worker that accepts several messages per
+     * key. Messages are added round-robin by key, so that one key cannot fill the whole batch.
      */
     private void addSuccessors() {
         for (int i = 0; i < picked.size(); i++) {

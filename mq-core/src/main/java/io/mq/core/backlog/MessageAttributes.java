@@ -12,7 +12,7 @@ import java.util.Optional;
  * The optional attributes of a queued message. Most messages have none.
  *
  * @param reason the last failure reason that a consumer gave
- * @param copy the location of the record that is delivered instead of the message's own record
+ * @param copy where to read the content if not from the source topic, for example after an edit or a redrive
  * @param original the location of the content before the first edit; empty if the message was not edited, or if that
  *     content was deleted with the dead-letter topic
  * @param isSelected whether the message is waiting to be redriven
@@ -41,8 +41,9 @@ public record MessageAttributes(
     }
 
     /**
-     * Returns the attributes after dead-lettering. The dead letter now holds the failure reason and the content, so the
-     * reason is dropped here. The reference to a copy is dropped too, unless the message was edited.
+     * Returns the attributes that the message has once its dead letter is written. The failure reason and the reference
+     * to a copy are dropped, because the dead letter now stores the reason and the content. Only an edited message
+     * keeps its copy.
      */
     MessageAttributes deadLettered(Place place) {
         Optional<Place> edit = copy.filter(any -> isEdited);
@@ -81,9 +82,9 @@ public record MessageAttributes(
     }
 
     /**
-     * Returns the attributes after a redrive. Retention may have deleted the original record, so a message without a
-     * copy is read from its dead letter. The expiry is cleared, because the operator wants the message delivered
-     * regardless of its TTL.
+     * Returns the attributes that the message has after a redrive. Unless the message already has a copy, its dead
+     * letter becomes the copy to deliver, because retention may have deleted the original record. The expiry time is
+     * cleared, because the operator wants the message delivered regardless of its TTL.
      */
     MessageAttributes revived() {
         return new MessageAttributes(

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * queue in offset order, which preserves the order per key.
  */
 final class RedriveJob {
-    /** After an idle period, the rate limiter allows a burst of at most this much time's worth of messages. */
+    /**
+     * The maximum idle time that the rate limiter makes up for. For example, at 100 messages per second, a long pause
+     * is followed by a burst of about 100 messages.
+     */
     private static final long BURST_NANOS = 1_000_000_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -23,12 +26,12 @@ final class RedriveJob {
     private final Slots slots;
 
     /**
-     * The number of slots that are {@linkplain Slot#isSelected selected} for the redrive. Only the count is kept,
-     * because a set of offsets would use as much heap as the slots themselves.
+     * The number of messages that are waiting to be redriven. Each of them is {@linkplain Slot#isSelected flagged} in
+     * its slot, because a separate set of offsets would use as much heap as the slots themselves.
      */
     private int selected;
 
-    /** No slot below this offset is selected. */
+    /** A lower bound on the offsets that are waiting to be redriven. Scans for those messages start here. */
     private long floor;
 
     private State state = State.NONE;
@@ -37,7 +40,10 @@ final class RedriveJob {
     /** The time between two redriven messages of this partition. */
     private long intervalNanos = 1;
 
-    /** The time from which the rate limiter counts. Each full interval since then allows one message to be redriven. */
+    /**
+     * The rate limiter has spent the time up to this instant. Each full {@code intervalNanos} that has passed since
+     * then allows one more message to be redriven.
+     */
     private long usedUntilNanos;
 
     RedriveJob(Slots slots) {
@@ -81,16 +87,17 @@ final class RedriveJob {
     }
 
     /**
-     * Returns a per-partition time shift, so that the partitions do not all redrive a message at the same moment.
-     * Multiples of the golden ratio spread any number of partitions evenly over the interval.
+     * Returns how much earlier this partition's redrive schedule starts, so that the partitions do not all redrive a
+     * message at the same moment. The shift is a fraction of {@code intervalNanos}: 0, 0.618, 0.236 and so on for
+     * partitions 0, 1, 2. These multiples of the golden ratio are evenly spread for any number of partitions.
      */
     private long headStartNanos(RedriveCommand command) {
         return intervalNanos / 1000 * (command.queue().partition().partition() * 618L % 1000);
     }
 
     /**
-     * Returns the number of messages that would be left to redrive if these offsets were added to the redrive. An empty
-     * argument stands for all dead and parked messages.
+     * Returns how many messages the redrive would have left after adding the given offsets to it. An empty
+     * {@code Optional} means adding all dead and parked messages.
      */
     int remainingWith(Optional<List<Long>> offsets) {
         if (offsets.isEmpty()) {
@@ -124,8 +131,8 @@ final class RedriveJob {
     }
 
     /**
-     * Returns the elapsed time that the rate limiter has not yet spent on messages. The result is capped just below the
-     * burst time plus one interval.
+     * Returns the rate limiter's balance: the elapsed time that it has not yet spent on messages. The balance is capped
+     * to limit bursts, but the cap always allows at least one message.
      */
     private long unusedNanos(long now) {
         return Math.min(now * NANOS_PER_MILLI - usedUntilNanos, BURST_NANOS + intervalNanos - 1);

@@ -23,7 +23,8 @@ final class Slot {
     /**
      * The lease on a message.
      *
-     * @param company the total number of messages that the member held right after this lease was granted
+     * @param company how many messages the member held in total right after this lease was granted. {@code heldMax}
+     *     uses this number to isolate poison messages.
      */
     record Hold(Lease lease, int company) {
         int heapBytes() {
@@ -44,7 +45,7 @@ final class Slot {
     /** The end of the lease or delay, or the time when the message was parked or became dead. */
     long time;
 
-    /** The current lease, or the last lease if that expired. Null otherwise. */
+    /** The current lease, or null. An expired lease stays here, so that a late ack can still be accepted. */
     Hold hold;
 
     /** Null if the message has no attributes. */
@@ -96,9 +97,10 @@ final class Slot {
     }
 
     /**
-     * Returns the maximum number of messages that a consumer may hold in total while it holds this message. When a
-     * lease expires, any message that the consumer held may have crashed it. To isolate such a poison message, the
-     * limit halves with each expiry, and is 1 on the last attempt.
+     * Returns how many messages a consumer may hold in total while it holds this one. The limit isolates poison
+     * messages. If a consumer's lease expires while it holds 100 messages, any of them may have crashed it. They are
+     * therefore redelivered at most 50 at a time, then 25 at a time after another expiry, and singly on the last
+     * attempt.
      */
     int heldMax(RetryPolicy retries) {
         if (hold == null) {

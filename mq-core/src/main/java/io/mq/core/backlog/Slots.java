@@ -17,10 +17,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The slots of a queue, ordered by offset and grouped into pages. A checkpoint writes only the changed pages. A search
- * by status or due time skips pages without a match, so no per-message index is needed.
+ * The slots of a queue, ordered by offset and grouped into pages. A checkpoint writes only the changed pages. Each page
+ * tracks its counts per status and its earliest due time, so searches can skip whole pages and need no per-message
+ * index.
  */
-@SuppressWarnings("EnumOrdinal") // Per-status values are kept in primitive arrays to avoid boxing.
+@SuppressWarnings("EnumOrdinal") // Ordinals index primitive arrays, which avoids the boxing of an EnumMap.
 final class Slots {
     private static final int PAGE_OFFSETS = 1024;
 
@@ -43,7 +44,7 @@ final class Slots {
     /** For each status, a lower bound on the offsets of the slots with that status. */
     private final long[] floors = new long[STATUSES];
 
-    /** No slot is due before this time. */
+    /** No lease, delay or TTL in this queue runs out before this time. */
     private long nextDue = Expiry.NEVER;
 
     /** Caches the most recently used page, which the next access usually needs too. May be null. */
@@ -155,8 +156,8 @@ final class Slots {
     }
 
     /**
-     * Sets the lease of a slot. This method does not mark the slot's page for the next checkpoint. The caller must
-     * therefore also change the slot through a method that marks the page.
+     * Sets the lease of a slot without marking the slot's page as changed. The caller must also call a method that
+     * does, such as {@code change}, or the next checkpoint will miss the new lease.
      *
      * @param hold the lease, or null to clear it
      */
@@ -279,9 +280,9 @@ final class Slots {
     }
 
     /**
-     * Returns the heap usage of the slots. The peak figure assumes the worst case: every slot gains attributes, the
-     * circuit breaker tracks as many keys as it can, and every dead message is redriven. A redriven message needs
-     * memory to track its key again.
+     * Returns the current and the peak heap usage of the slots. The peak assumes the worst case in three respects.
+     * Every slot gains attributes. The circuit breaker tracks as many keys as it can. Every dead message is redriven,
+     * and so needs an entry in {@code KeyOrder} again.
      */
     Footprint footprint() {
         long used = (long) size * Slot.HEAP_BYTES

@@ -14,8 +14,8 @@ import java.util.Optional;
 /** Applies leases, settlements and timeouts to the messages of a queue. */
 final class Transitions {
     /**
-     * New failure reasons are dropped once a queue stores this many characters of them. The node that proposes a
-     * command enforces a separate limit across all queues.
+     * The maximum total length of the failure reasons in one queue. Further reasons are dropped. {@code StateMemory}
+     * enforces a separate limit across all queues before a command is proposed.
      */
     private static final int REASON_CHARS_MAX = 1 << 20;
 
@@ -58,7 +58,8 @@ final class Transitions {
         job.take(now).forEach(this::revive);
         while (slots.mayBeDue(now)) {
             for (Slot slot : slots.takeDue(now)) {
-                // Check again: the expiry of an earlier message with the same key may have revoked this slot's lease.
+                // Check that the slot is still due. An earlier iteration may have revoked its lease by timing out a
+                // message with the same key.
                 if (slot.dueAt() <= now) {
                     timeOut(slot, now, retries);
                 }
@@ -151,8 +152,8 @@ final class Transitions {
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
-        // The reasons for permanent failures matter most, so the reason for a retry is stored only while the queue is
-        // well below its limit on reason text.
+        // Store the reason for a retry only while less than an eighth of the limit is used. This leaves space for the
+        // more important reasons for permanent failures.
         boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
         slots.note(slot, slot.attributes().failed(cause, hasRoom ? reason : ""));
         return status.shown();

@@ -25,13 +25,13 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * Reads a log for readers that consume a few messages at a time. A batch can only be verified, decrypted and
- * decompressed as a whole. A large batch is therefore split into small plain batches, called pieces, and the pieces
- * from the requested offset on are cached.
+ * A read cache for consumers that take a few messages at a time from large batches. A batch can only be verified,
+ * decrypted and decompressed as a whole. To avoid repeating that work for each read, this class splits a large batch
+ * into small, uncompressed batches, called pieces. It caches the pieces from the requested offset on.
  *
- * <p>The cache has three tiers, chosen by a piece's distance from the requested offset. Each tier evicts its oldest
- * pieces. With few readers, the next 2 MiB stay cached for each reader. With many readers, only the distant pieces are
- * evicted early.
+ * <p>The cache has three tiers, for pieces that begin within 16 KiB, 256 KiB and 2 MiB of the requested record. Each
+ * tier evicts its own oldest pieces. With few readers, the next 2 MiB stay cached for each reader. With many readers,
+ * the last tier overflows first, so readers keep the pieces that they need soonest.
  *
  * <p>Thread-safe. Reads may block on the disk.
  */
@@ -53,8 +53,9 @@ public final class BatchCache {
     private static final int CONCURRENT_BYTES_MAX = 1 << 20;
 
     /**
-     * The number of bytes before its offset that are prefetched for a reader that moves backward. Record sizes vary, so
-     * the start can only be estimated. The value is therefore only half of what splitting a batch caches.
+     * How many bytes of earlier records to prefetch for a reader that moves backward. Splitting a batch caches 2 MiB,
+     * and that range must reach the reader's offset. This value is only half as large, because the start of the range
+     * is estimated from the average record size.
      */
     private static final int BACKWARD_BYTES = 1 << 20;
 
@@ -149,8 +150,8 @@ public final class BatchCache {
     }
 
     /**
-     * Prefetches for a backward reader. If the batch is large and contains the offset, caches the records before that
-     * offset.
+     * Prefetches records for a reader that moves backward. If {@code stored} is a large batch that contains
+     * {@code offset}, the records just before that offset are cached.
      */
     public void loadBefore(PartitionId partition, SegmentLog log, RecordBatch stored, long offset)
             throws IOException, OffsetOutOfRangeException {
@@ -162,7 +163,10 @@ public final class BatchCache {
         }
     }
 
-    /** Returns the leading small batches of a slice, limited to the amount that one read may decompress. */
+    /**
+     * Returns the batches at the start of a slice that need no splitting. Stops at the first large batch, or when the
+     * total decompressed size would exceed the limit for one read.
+     */
     static LogSlice smallBatchesOf(LogSlice slice, int bytesMax) {
         long rest = Math.max(bytesMax, DECOMPRESSED_BYTES_MAX);
         int count = 0;

@@ -13,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Removes filtered and expired records from stored batches. The records of a batch must have consecutive offsets, so
- * each run of remaining records becomes a new batch. A batch that loses no records is left unchanged.
+ * Removes filtered and expired records from stored batches. The offsets in a batch must be consecutive, so removing a
+ * record cuts the batch in two. For example, removing offset 5 from the batch 0-9 yields the batches 0-4 and 6-9. A
+ * batch that loses no records is left unchanged.
  *
- * <p>If there is neither a filter nor a topic TTL, a batch is not decoded if it is already known to contain no TTL
- * headers.
+ * <p>Without a filter or a topic TTL, only a record's own TTL header can remove it. In that case, batches that are
+ * known to have no TTL headers are not decoded.
  *
  * <p>An instance processes one slice, on one thread.
  */
@@ -32,7 +33,10 @@ public final class BatchCutter {
     /** Like {@link #EXAMINED_BYTES_MAX}, for the cheaper scan that looks only for TTL headers. */
     private static final int SEARCHED_BYTES_MAX = 4 << 20;
 
-    /** A run of records below this size is left uncompressed, because recompressing it costs more than it saves. */
+    /**
+     * A new batch with fewer record bytes than this is left uncompressed, because compressing it costs more than it
+     * saves.
+     */
     private static final int COMPRESSED_BYTES_MIN = 4 << 10;
 
     private final DeliveryFilter deliveryFilter;
@@ -51,7 +55,7 @@ public final class BatchCutter {
      *
      * @param slice the remaining batches, possibly none
      * @param nextOffset the offset at which to continue after the whole slice has been sent
-     * @param isSifted false if the batches were returned without evaluating their records
+     * @param isSifted true if the records were checked one by one, false if the batches were passed through unchanged
      */
     public record Cut(LogSlice slice, long nextOffset, boolean isSifted) {}
 
@@ -128,7 +132,7 @@ public final class BatchCutter {
 
     /** Adds the batch's matching records to the result. Returns false if they did not all fit. */
     private boolean applyFilter(RecordBatch batch, long fromOffset) {
-        // The first batch was already scanned for TTL headers.
+        // Do not scan the first batch for TTL headers again. If that scan is needed, cut() has already done it.
         boolean isFirst = examinedBytes == 0;
         if (!deliveryFilter.isFine() && !isFirst && isWithoutTtl(batch)) {
             return tryKeep(batch);

@@ -32,8 +32,8 @@ public final class BatchRecords {
     }
 
     /**
-     * Like {@link #asStored}, but with {@linkplain RecordCodec#withBoundedHeaders bounded headers}. For callers that
-     * decode the records.
+     * Like {@link #asStored}, but {@linkplain RecordCodec#withBoundedHeaders limits the number of headers} in each
+     * record. Use this method if the records will be decoded, to bound the memory that decoding needs.
      */
     public static List<ByteBuffer> of(Topic topic, PartitionId partition, RecordBatch batch) {
         List<ByteBuffer> records = asStored(topic, partition, batch);

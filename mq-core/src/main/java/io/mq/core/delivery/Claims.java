@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The partitions that rejoining members were reading when they lost their group coordinator. The new coordinator leaves
- * each partition with its reader, and briefly delays new assignments so that the other members can rejoin too.
+ * Tracks partition claims after a change of group coordinator. Each member that rejoins at the new coordinator claims
+ * the partitions that it is still reading, so that it can keep them. The coordinator briefly delays assigning the
+ * unclaimed partitions, to give their owners time to rejoin too.
  *
  * <p>Not thread-safe; guarded by {@link ConsumerGroups}.
  */
@@ -23,8 +24,8 @@ final class Claims {
     static final Duration WAIT = Duration.ofSeconds(2);
 
     /**
-     * The maximum total wait. Thousands of members can take long to rejoin, but the partitions of a dead member must be
-     * reassigned eventually.
+     * The longest that the coordinator waits for members to rejoin. Thousands of members may need several seconds, but
+     * the partitions of a dead member must be reassigned eventually.
      */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 

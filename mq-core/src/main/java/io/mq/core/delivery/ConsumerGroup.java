@@ -13,9 +13,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The members and partition assignment of one consumer group in one topic. A partition moves in two steps. First it is
- * revoked from its owner, which keeps reading its other partitions. Once the last message has been sent to the old
- * owner, the new owner starts at the committed offset. A partition is not assigned until the group has an offset in it.
+ * The members and partition assignment of one consumer group in one topic.
+ *
+ * <p>A partition changes owner in two steps. First, it is revoked from the old owner, whose other partitions are
+ * unaffected. Then, once delivery to the old owner has stopped, the new owner starts at the committed offset. A
+ * partition is assigned only after the group's start offset in it has been stored.
  *
  * <p>Not thread-safe; guarded by {@link ConsumerGroups}.
  */
@@ -27,7 +29,7 @@ final class ConsumerGroup {
                 Topic topic, PartitionId partition, String group, DeliveryAttempts attempts, long generation);
     }
 
-    /** The services that a group needs from the object that holds its lock. */
+    /** The callbacks from a group to {@code ConsumerGroups}, whose lock guards the group. */
     interface Guard {
 
         /** Reports that a member has stopped reading a partition. The implementation must call {@link #release}. */
@@ -92,10 +94,13 @@ final class ConsumerGroup {
     /** The partitions that are being revoked from their owners. */
     private final Set<Integer> revoking = new HashSet<>();
 
-    /** The partitions that are waiting to be reassigned because their reader is outdated, for example after a seek. */
+    /**
+     * The partitions that must be assigned again because the owner's position or generation is outdated, for example
+     * after a seek.
+     */
     private final Set<Integer> moved = new HashSet<>();
 
-    /** The stored generation of each partition's owner. */
+    /** For each partition, the generation under which its owner reads it. */
     private final Map<Integer, Long> generations = new HashMap<>();
 
     private final Map<Integer, DeliveryAttempts> attempts = new HashMap<>();
@@ -210,8 +215,8 @@ final class ConsumerGroup {
             if (claims.areAwaited() || claims.has(partition)) {
                 rebalance();
             } else {
-                // Reuse the target assignment. One join may move hundreds of partitions, and a rebalance for each
-                // partition would take quadratic time.
+                // Give the partition to the member that the last rebalance chose, without rebalancing again. One join
+                // may move hundreds of partitions, and a rebalance for each of them would take quadratic time.
                 grant(wanted.get(partition), partition);
             }
         }
@@ -269,8 +274,9 @@ final class ConsumerGroup {
     }
 
     /**
-     * Gives each unowned partition back to the rejoining member that was reading it, provided that the member has the
-     * partition's latest generation. The member keeps that generation, so nothing needs to be stored.
+     * Lets rejoining members keep the partitions that they claimed. A claim is accepted if the partition has no owner
+     * and the claim names the partition's latest generation. The member continues with that generation, so no new one
+     * is stored.
      */
     private void honourClaims() {
         for (int partition : begun) {
@@ -288,8 +294,8 @@ final class ConsumerGroup {
     }
 
     /**
-     * Revokes and reassigns a partition if a previous coordinator has stored a generation newer than the owner's. With
-     * its outdated generation, the owner can neither read nor commit.
+     * Reassigns a partition if its stored generation is newer than its owner's, because the owner can then neither read
+     * nor commit. This happens when a previous group coordinator stores an assignment late.
      */
     void restartIfOutdated(int partition) {
         if (owners.containsKey(partition)

@@ -5,9 +5,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Counts how often each message of a partition has been sent to a log group. Each owner of the partition receives one
- * contiguous offset range, so this class stores one range per owner instead of a count per message. Committed ranges
- * are dropped, and all counts are lost when the node restarts.
+ * Counts how often each message of a partition has been sent to a log group. Instead of a counter per message, it
+ * stores the offset range that each successive owner of the partition received. For example, if one owner received 0-9
+ * and the next 4-12, then 4-9 were sent twice. Committed ranges are dropped, and all counts are lost when the node
+ * restarts.
  *
  * <p>Not thread-safe: only the partition's current owner uses it.
  */
@@ -27,7 +28,10 @@ public final class DeliveryAttempts {
 
     public DeliveryAttempts() {}
 
-    /** Creates an instance from the offset ranges that the group coordinator recorded as sent to previous owners. */
+    /**
+     * Creates an instance for a fetch session. {@code runs} are the offset ranges that were sent to the partition's
+     * previous owners, according to the group coordinator.
+     */
     DeliveryAttempts(List<Run> runs) {
         earlier.addAll(runs);
     }
@@ -36,7 +40,7 @@ public final class DeliveryAttempts {
         return List.copyOf(earlier);
     }
 
-    /** Starts the range of a new owner at the group's first uncommitted offset. */
+    /** Records that a new owner starts reading the partition at {@code offset}, the group's committed offset. */
     void begin(long offset) {
         if (to > from) {
             earlier.addLast(new Run(from, to));
@@ -60,7 +64,7 @@ public final class DeliveryAttempts {
         return of(offset);
     }
 
-    /** Returns which delivery attempt it is when the current owner receives this offset. The first attempt is 1. */
+    /** Returns the attempt number for delivering this offset to the current owner. The first attempt is 1. */
     int of(long offset) {
         int attempt = 1;
         for (Run run : earlier) {

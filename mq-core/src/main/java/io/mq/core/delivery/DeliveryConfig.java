@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * The limits on subscriptions and consumer groups.
  *
- * @param stallTimeout how long a group member may accept no messages before its partitions are reassigned
+ * @param stallTimeout how long a group member may go without accepting a waiting message before it loses its partitions
  * @param subscriptionsMax the maximum number of open subscriptions on this node
  * @param groupsMax the maximum number of groups with members on this node
  * @param groupMembersMax the maximum number of members of one group in one topic

@@ -75,8 +75,8 @@ public record DeliveryContext(
     }
 
     /**
-     * Runs a task of a reader that is {@code backlog} messages behind. It takes turns with the tasks of readers that are
-     * less far behind, instead of making them wait (see {@link FairExecutor}).
+     * Runs a read task for a reader that is {@code backlog} messages behind the log end. {@link FairExecutor} uses this
+     * number to keep lagging readers from delaying readers that are nearly up to date.
      */
     public void execute(long backlog, Runnable read) {
         execute(new FairExecutor.CatchUp(backlog, read));

@@ -91,8 +91,9 @@ public final class DeliveryFilter {
     }
 
     /**
-     * Returns the offset at which to continue after a slice. If the slice ends with an expired batch, the time index is
-     * used to skip all further expired batches without reading them. Only that case may block on the disk.
+     * Returns the offset at which to continue reading after a slice, which is normally {@code nextOffset}. If the
+     * slice's last batch has expired, the following batches may have expired too, so the log's time index is used to
+     * skip them. Only that lookup may block on the disk.
      *
      * @param nextOffset the offset that the reader has reached
      */

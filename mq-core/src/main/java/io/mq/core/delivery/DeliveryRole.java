@@ -23,10 +23,10 @@ public sealed interface DeliveryRole {
     record Assigning(Optional<Rejoin> rejoin) implements DeliveryRole {}
 
     /**
-     * The node only sends messages, through a {@link FetchSession}, for the partitions that the consumer requests.
+     * The node only sends messages, through a {@link FetchSession}. The consumer names the partitions to send.
      *
-     * @param shard if present, all requested partitions must be in this shard, and this node must be its leader. If
-     *     empty, the messages are read from any replica on this node.
+     * @param shard if present, all requested partitions must be in this shard, and this node must lead it. If empty,
+     *     this node reads from its local replicas, whether or not it leads their shards.
      */
     record FetchServing(OptionalInt shard) implements DeliveryRole {}
 

@@ -25,7 +25,10 @@ public final class FairExecutor implements Executor {
 
     private final Executor pool;
 
-    /** Indexed by the bit length of the backlog. Guarded by {@code this}. */
+    /**
+     * One task queue per size class. The index is the bit length of the backlog size, so backlogs of 4 to 7 messages
+     * use queue 3. Guarded by {@code this}.
+     */
     private final List<Queue<Runnable>> queues =
             Stream.<Queue<Runnable>>generate(ArrayDeque::new).limit(Long.SIZE).toList();
 

@@ -15,9 +15,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * A fetch session, which sends a subscriber the messages of the partitions that it requests. The group coordinator,
- * possibly on another node, has assigned these partitions. The stored generation is authoritative: the session stops
- * sending a partition once a newer generation exists.
+ * Sends a subscriber the messages of the partitions that it requests. The subscriber gets each partition, with a
+ * generation, from the group coordinator, which may be another node. The session stops sending a partition as soon as
+ * the replicated state has a newer generation for it.
  *
  * <p>Not thread-safe. No method blocks.
  */
@@ -86,9 +86,9 @@ public final class FetchSession {
     }
 
     /**
-     * Returns whether the request agrees with this node's state. The two can disagree while this node lags behind the
-     * coordinator. For example, a partition may have just been added, or the group may have just been deleted, which
-     * resets its generations.
+     * Returns whether the requested partition and generation are valid according to this node's state. If not, this
+     * node may merely lag behind the group coordinator. For example, it may not have applied the addition of the
+     * partition yet, or a deletion of the group that reset the generations.
      */
     private boolean isAsKnown(PartitionFetch order) {
         Topic known = present();

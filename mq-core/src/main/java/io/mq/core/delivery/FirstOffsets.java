@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Computes a consumer group's start offsets for the partitions of a topic in which it has no offset. Messages appended
- * after this object is created are never skipped.
+ * Computes where a consumer group starts in the partitions that it has no offset for yet. A start offset is never
+ * beyond the log end at the time this object was created, so later messages are never skipped.
  */
 public final class FirstOffsets {
 

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * <h2>Durability</h2>
  *
- * A start offset is stored as an ordinary committed offset before it is reported.
+ * A start offset is stored as an ordinary committed offset before its partition is passed to {@code onStored}.
  *
  * <h2>Threads</h2>
  *
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <h2>Failure</h2>
  *
- * Partitions that were already reported keep their offsets. The call can be repeated for the remaining partitions.
+ * If a call fails, the offsets that it has already stored remain. Repeating the call stores the rest.
  */
 public interface GroupStarts {
 

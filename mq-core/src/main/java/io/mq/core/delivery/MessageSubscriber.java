@@ -15,8 +15,8 @@ public interface MessageSubscriber extends Subscriber {
     int READ_BYTES = 64 << 10;
 
     /**
-     * Returns whether the subscriber can accept a record of this size. After returning false, the subscriber must
-     * report that it is not ready until it can accept the record.
+     * Returns whether the subscriber can accept a record of this size. If not, {@code isReady} must return false until
+     * the subscriber can accept the record.
      */
     default boolean canAccept(int bytes) {
         return true;

@@ -47,21 +47,21 @@ final class PartitionReader implements SubscriberAssignment {
     private volatile long position;
 
     /**
-     * The offset that follows the last batches sent; initially the start offset. The next response reports this offset
-     * as its start, even if filtered records were skipped in between. Responses are thus contiguous, so a client can
-     * recognize a seek by a jump in the offsets.
+     * The offset at which the last response of batches ended; initially the start offset. The next response declares
+     * this offset as its start, even if the records there were filtered out. Filtering therefore leaves no gap between
+     * responses, and a client can interpret a gap as a seek.
      */
     private long sentUpTo;
 
     /**
-     * The maximum number of filtered batches to build per read. It adapts to how much the subscriber accepts, so that
-     * little work is wasted on a subscriber with little credit.
+     * The maximum number of batches that {@code BatchCutter} may produce from one read. The value follows the number of
+     * messages that the subscriber last accepted, to avoid building batches that the subscriber has no credit for.
      */
     private int cutBatchesMax = CUT_BATCHES_MIN;
 
     /**
-     * Whether the last read had to filter records. If so, a large batch is read through the cache instead of being
-     * decompressed for each read.
+     * Whether the last read had to check its records one by one. If so, the next read goes through {@code BatchCache},
+     * so that a large batch is not decompressed again for each read.
      */
     private boolean isSifting;
 
@@ -266,7 +266,7 @@ final class PartitionReader implements SubscriberAssignment {
         }
         if (taken.messages() > 0) {
             long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();
-            // The delay can be negative if the clock was set back.
+            // Clamp the delay to 0, because it can be negative if the clock was set back.
             context.listener().delivered(topic, taken.messages(), taken.bytes(), Math.max(0, delayMillis));
         }
         return taken;

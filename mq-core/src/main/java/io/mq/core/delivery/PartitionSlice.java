@@ -35,8 +35,8 @@ public record PartitionSlice(
     public record Taken(long nextOffset, int messages, long bytes, int unreadable) {}
 
     /**
-     * Returns the shortest prefix of this slice that has at least the given number of messages, or the whole slice if
-     * it has fewer. The prefix consists of whole batches, and has at least one batch.
+     * Shortens this slice to the fewest whole batches that contain the given number of messages, but keeps at least one
+     * batch. A slice with fewer messages is returned in full.
      */
     public PartitionSlice upTo(long messages) {
         long rest = messages + recordsBefore();
@@ -74,7 +74,7 @@ public record PartitionSlice(
         return new Taken(fromOffset, 0, 0, 0);
     }
 
-    /** Counts the whole slice as delivered and returns the corresponding result. */
+    /** Records that the subscriber has accepted the whole slice, and returns the result for {@code Subscriber.take}. */
     public Taken whole() {
         long next = slice.nextOffset();
         attempts.sent(next);

@@ -16,8 +16,8 @@ public final class ReadBuffers implements IntFunction<ByteBuffer> {
     private static final int BYTES_MAX = 1 << 20;
 
     /**
-     * The buffers are softly referenced, so that the GC can reclaim them. Hundreds of threads, each with its own
-     * buffer, may be waiting to read a large batch.
+     * Each thread's buffer. The references are soft so that the GC can reclaim the buffers, because the read pool can
+     * grow to hundreds of threads while reads of large batches wait for memory.
      */
     private final ThreadLocal<SoftReference<ByteBuffer>> buffers =
             ThreadLocal.withInitial(() -> new SoftReference<>(null));

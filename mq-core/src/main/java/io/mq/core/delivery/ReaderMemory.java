@@ -53,7 +53,10 @@ final class ReaderMemory {
         return partitions == 0 ? 0 : SUBSCRIPTION_BYTES + (long) partitions * PARTITION_BYTES;
     }
 
-    /** Subscriptions may use three quarters of the account. The rest is reserved for producers and operators. */
+    /**
+     * Returns the part of the memory share that subscriptions may use. The last quarter is left for the connections and
+     * calls of producers and operators.
+     */
     private static long limit(MemoryAccount account) {
         return account.limit() / 4 * 3;
     }

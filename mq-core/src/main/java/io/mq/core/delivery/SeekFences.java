@@ -9,10 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Keeps late commits from undoing a seek. A consumer that is still processing messages from before a backward seek may
- * commit a high offset. Commits only move forward, so that commit would cut the replay short. After a seek, the group
- * may therefore commit only offsets that have been delivered again. This fence is removed when the replay reaches the
- * offset at which the log ended at the time of the seek.
+ * Keeps late commits from undoing a seek. Suppose that an operator seeks a group back to offset 10 while a consumer is
+ * processing offset 99. If the consumer then committed 100, the group would skip the replay.
+ *
+ * <p>A seek therefore sets a fence: the group may commit an old offset only after delivery has reached that offset
+ * again. The fence is removed once all messages that existed at the time of the seek have been replayed.
  *
  * <p>Fences are held only in memory, because a restart also ends all subscriptions. Not thread-safe, except for
  * {@link #isRaised}; guarded by {@link ConsumerGroups}.

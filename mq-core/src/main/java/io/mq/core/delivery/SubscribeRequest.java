@@ -11,8 +11,8 @@ import java.util.OptionalInt;
  * @param client the client's address, for display
  * @param partition restricts the subscription to one partition; allowed only without a group
  * @param start where to start in a partition that has no committed offset
- * @param routingKey the routing key that selects the serving node in a cluster. It is the same for all members of a group,
- *     and for all topics of one call.
+ * @param routingKey determines which node of a cluster serves the subscription. All members of a group use the same
+ *     key, and so do all subscriptions that one call opens.
  */
 public record SubscribeRequest(
         String topic,

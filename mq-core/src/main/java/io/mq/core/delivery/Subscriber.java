@@ -23,7 +23,8 @@ public interface Subscriber {
     boolean isReady();
 
     /**
-     * Returns whether the subscriber is not ready because this node has no memory for outgoing messages. Thread-safe.
+     * Returns true if the subscriber is waiting for this node to free memory for outgoing messages. Such a wait is not
+     * the client's fault, so it does not count as a stall. Thread-safe.
      */
     default boolean isHeldUp() {
         return false;

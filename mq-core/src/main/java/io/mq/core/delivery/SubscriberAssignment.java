@@ -21,8 +21,8 @@ public interface SubscriberAssignment {
     List<DeliveryAttempts.Run> earlier();
 
     /**
-     * Records that an {@link Assignee} has been sent all messages below this offset through its fetch sessions. May be
-     * called by one thread at a time, until the partition is released.
+     * Records the progress of an {@link Assignee}: its fetch sessions have sent it all messages below
+     * {@code nextOffset}. May be called by one thread at a time, until the partition is released.
      */
     void fetchedUpTo(long nextOffset);
 }

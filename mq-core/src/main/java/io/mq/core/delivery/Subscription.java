@@ -47,14 +47,15 @@ public final class Subscription {
     private static final int SOCKET_RUN_MESSAGES_MAX = 64;
 
     /**
-     * Up to this many active subscriptions can take full turns on the pool's threads without noticeably delaying each
-     * other.
+     * Up to this number of active subscriptions, a subscription starts sending as soon as it is woken, however far
+     * behind it is. So few subscriptions do not noticeably delay each other.
      */
     private static final int UNCROWDED_SUBSCRIPTIONS_MAX = 32;
 
     /**
-     * A subscription with more unsent messages than this waits for its turn in the {@link FairExecutor}. The rule
-     * applies only while more than {@code UNCROWDED_SUBSCRIPTIONS_MAX} subscriptions are active.
+     * On a busy node, a subscription starts sending immediately only if it has at most this many unsent messages.
+     * Otherwise it waits for its turn in the {@link FairExecutor}. A node is busy while more than
+     * {@code UNCROWDED_SUBSCRIPTIONS_MAX} subscriptions are active.
      */
     private static final int IMMEDIATE_BACKLOG_MAX = 8;
 
@@ -80,7 +81,8 @@ public final class Subscription {
     private final List<PartitionReader> inTurn = new ArrayList<>();
 
     /**
-     * The index of the next reader. Rotating it lets a subscriber with little credit make progress on every partition.
+     * The list index of the reader that sends next. The index is kept between runs, so that a subscriber
+     * with little credit still gets messages from every partition.
      */
     private int turn;
 
@@ -211,9 +213,9 @@ public final class Subscription {
     }
 
     /**
-     * Returns how long the subscriber has been stalled, or 0 if it is not. A subscriber is stalled if it accepts
-     * nothing although messages are waiting and the node has memory to send them. Must be called periodically, because
-     * only this method checks for waiting messages and free memory.
+     * Returns how long the subscriber has been stalled, or 0 if it is not. Stalled means that it accepts nothing,
+     * although messages are waiting and the node has memory to send them. Must be called periodically, because this
+     * method also resets the stall timer while the node has nothing that it could send.
      */
     long stalledNanos() {
         long since = blockedSinceNanos.get();
@@ -260,7 +262,8 @@ public final class Subscription {
 
     private void scheduleInPool(Runnable task) {
         if (!isTaken(context.executor(), task)) {
-            // The broker is shutting down, and the protocol layer notifies the subscribers.
+            // The pool rejects tasks only during shutdown. The task can be dropped, because the protocol layer notifies
+            // the subscribers of the shutdown.
             LOG.log(Level.DEBUG, "A subscription was scheduled after shutdown");
         }
     }
@@ -275,8 +278,8 @@ public final class Subscription {
     }
 
     /**
-     * @param isFirst true for the first run after a wake-up, which has not yet waited for a turn according to its
-     *     backlog
+     * @param isFirst true if the subscription has just been woken. On a busy node, a lagging subscription then sends
+     *     nothing yet, and is queued in the {@code FairExecutor} by the size of its backlog.
      */
     private void runInPool(boolean isFirst) {
         run(() -> {
@@ -298,7 +301,7 @@ public final class Subscription {
                 && subscriber.isReady();
     }
 
-    /** The number of messages not yet sent. A subscription that has ended has no readers, and so no backlog. */
+    /** Returns the number of unsent messages in all partitions, or 0 if the subscription has ended. */
     private long backlog() {
         long backlog = 0;
         for (PartitionReader reader : inTurn) {

@@ -30,7 +30,10 @@ import java.util.function.Supplier;
  */
 public final class Subscriptions {
 
-    /** The retry delay suggested to a client that hits a subscription limit. Capacity is often freed quickly. */
+    /**
+     * The retry delay suggested to a client that hits a subscription limit. It is short because other subscriptions
+     * often end soon.
+     */
     public static final Duration CAPACITY_RETRY = Duration.ofSeconds(1);
 
     private final StateView state;
@@ -44,8 +47,9 @@ public final class Subscriptions {
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
 
     /**
-     * The number of subscriptions that send messages. Subscriptions that only assign partitions are counted separately.
-     * A consumer that has one subscription of each kind therefore counts only once towards the limit.
+     * The number of subscriptions that send messages. {@code assigning} counts those that only assign partitions. The
+     * subscription limit applies to each counter separately, so that a consumer with one subscription of each kind is
+     * not counted twice.
      */
     private final AtomicInteger sending = new AtomicInteger();
 
@@ -60,8 +64,8 @@ public final class Subscriptions {
     /**
      * The registry entry of an open subscription.
      *
-     * @param assigned the number of partitions assigned so far, if the subscription reads a whole topic without a
-     *     group; negative otherwise
+     * @param assigned how many partitions the subscription reads so far, used to detect added partitions. Negative for
+     *     group members, fetch sessions and single-partition readers, which do not read the whole topic.
      */
     private record Live(SubscribeRequest request, int topicId, AtomicInteger assigned) {
 
@@ -163,8 +167,8 @@ public final class Subscriptions {
             throw e;
         }
         if (!live.containsKey(subscription)) {
-            // The subscription ended before the join completed, when there was no member to remove yet. Remove the
-            // member now.
+            // The subscription ended during the join, so its callback may have called leave() before the member was
+            // added. Call leave() again.
             groups.leave(request.group(), topic, member.get());
         }
         catchUp(topic, request, subscription);
@@ -270,7 +274,10 @@ public final class Subscriptions {
         endReaders(topic, BrokerException.topicDeleted(topic.name()));
     }
 
-    /** Ends the subscriptions of a topic that has been removed from this node, permanently or temporarily. */
+    /**
+     * Ends the subscriptions of a topic that is no longer on this node, because the topic was deleted or its data is
+     * being replaced.
+     */
     public void endReaders(Topic topic, BrokerException reason) {
         live.forEach((subscription, reader) -> {
             if (reader.topicId == topic.id()) {

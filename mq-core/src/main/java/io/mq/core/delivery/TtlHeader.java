@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 
 /**
  * A fast check for whether an encoded record may have a TTL header, so that most records need not be decoded. The check
- * is conservative: it returns true for any layout that {@link io.mq.batch.RecordCodec} would not write.
+ * understands only the encoding that {@link io.mq.batch.RecordCodec} writes. To be safe, it returns true for a record
+ * that is encoded differently.
  */
 final class TtlHeader {
 
@@ -14,7 +15,10 @@ final class TtlHeader {
     private static final byte KEY = 0x32;
     private static final byte NAME = 0x0A;
 
-    /** A length within a batch is a varint of at most four bytes, with seven bits each. */
+    /**
+     * The maximum number of bits in a field length. Within a batch, a length is a varint of at most four bytes with
+     * seven bits each.
+     */
     private static final int LENGTH_BITS_MAX = 28;
 
     private TtlHeader() {}

@@ -12,7 +12,10 @@ final class LikePattern {
 
     static final int NO_ESCAPE = -1;
 
-    /** The maximum pattern length, which keeps the state within four {@code long} words. */
+    /**
+     * The maximum pattern length. The matcher uses one bit per pattern character, so its state fits into four
+     * {@code long} values.
+     */
     private static final int LENGTH_MAX = 255;
 
     /** Maps each literal character to a bit mask of its positions in the pattern. */
@@ -21,7 +24,10 @@ final class LikePattern {
     /** A bit mask of the positions of the {@code _} wildcard, which matches any one character. */
     private final long[] any;
 
-    /** A bit mask of the positions followed by {@code %}. Once set in the state, these bits stay set. */
+    /**
+     * A bit mask of the pattern positions that are followed by {@code %}. That wildcard matches any further input, so
+     * the matcher never clears these bits once it has set them.
+     */
     private final long[] staying;
 
     private final int last;

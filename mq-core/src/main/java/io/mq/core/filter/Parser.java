@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 final class Parser {
 
     /**
-     * The maximum nesting depth: enough for real filters, and safe for the stack. Operator chains are parsed in loops
-     * and do not count.
+     * The maximum nesting depth, which is enough for real filters and prevents a stack overflow. A chain such as
+     * {@code a OR b OR c} is parsed in a loop and adds no depth.
      */
     private static final int DEPTH_MAX = 32;
 
@@ -57,8 +57,8 @@ final class Parser {
     private int depth;
 
     /**
-     * Whether a subtraction was parsed. Errors then include a hint, because an unquoted name such as
-     * {@code content-type} parses as a subtraction.
+     * Whether the filter contains a subtraction so far. If so, type errors suggest quoting hyphenated names, because an
+     * unquoted {@code content-type} is parsed as {@code content} minus {@code type}.
      */
     private boolean subtracted;
 

@@ -4,8 +4,8 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
- * Implements the operators and type conversions of filters. A string is converted to a number or a boolean when the
- * operation needs that type and the string can be parsed as such.
+ * Implements the operators and type conversions of filters. Strings are converted to numbers or booleans where an
+ * operator needs them. For example, {@code count > 5} reads the header value "007" as 7.
  */
 final class Values {
 

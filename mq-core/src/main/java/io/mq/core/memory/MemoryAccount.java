@@ -90,12 +90,12 @@ public final class MemoryAccount {
     }
 
     /**
-     * Returns whether a stream may read its next request. A stream learns a request's size only by reading it, so
-     * reading pauses once half of the share is in use. The other half is left for the requests that are already being
-     * read.
+     * Returns whether a stream may read its next request, which is the case while less than half of the share is in
+     * use. The other half is headroom for requests that are already being read, because their sizes are not known in
+     * advance.
      *
-     * @param resume if the result is false, runs once when memory is available again; it runs on the thread that frees
-     *     the memory, so it must only schedule work on another thread
+     * @param resume called once when memory is available again, if this method returned false. It runs on the thread
+     *     that frees the memory, so it must only schedule work on another thread.
      */
     public boolean mayRead(Runnable resume) {
         if (!isHalfFull()) {

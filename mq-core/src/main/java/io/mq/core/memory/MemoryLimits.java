@@ -22,13 +22,14 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     private static final long LARGE_READS_BYTES_MIN = 16 * MIB;
 
     /**
-     * The shares in {@link #HEAP_PERCENT} together get at least this many bytes, even if less heap is left for them.
+     * The minimum number of bytes that is divided among the shares in {@link #HEAP_PERCENT}. It applies even if the
+     * heap is too small to provide that much.
      */
     private static final long DIVIDED_BYTES_MIN = 40 * MIB;
 
     /**
-     * Each share's percentage of the remaining heap. That is the heap minus the memory for the idle server, the queue
-     * state, large reads and the caches.
+     * How the remaining heap is divided among these shares, in percent. The remaining heap is what is left after the
+     * idle server, the queue state, large reads and the caches have been provided for.
      */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
             Share.JOURNAL, 21,
@@ -48,8 +49,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
             Share.FORWARDING, 15);
 
     /**
-     * The default cap on each share that holds data in flight, regardless of the heap size. More bytes in flight would
-     * only add latency.
+     * The default cap on each share for requests and responses in flight. It applies even to a very large heap, because
+     * buffering more data would only add latency.
      */
     private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
 
@@ -103,8 +104,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     }
 
     /**
-     * Adds 50% to the queue state limit. At the limit, queue groups stop loading further messages. But their state can
-     * still grow by 50% if the messages already loaded fail.
+     * Returns the worst-case heap usage for a queue state limit, which is 50% above the limit. Queue groups stop
+     * loading messages at the limit, but the messages that are already loaded need more memory if they fail.
      */
     private static long withOvershoot(long queueStateBytes) {
         return queueStateBytes + queueStateBytes / 2;
@@ -127,8 +128,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     }
 
     /**
-     * Returns the {@code -Xmx} value in MiB that provides the given usable heap. The serial GC keeps up to a twelfth of
-     * the heap empty.
+     * Returns the {@code -Xmx} value in MiB that provides the given usable heap. The value includes a margin, because
+     * the serial GC keeps up to a twelfth of the heap empty.
      */
     public static long xmx(long heapBytes) {
         return (heapBytes + heapBytes / 11) / MIB + 1;

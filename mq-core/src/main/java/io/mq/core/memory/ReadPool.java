@@ -6,10 +6,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread pool for reading stored batches, with admission control for large batches. A task learns a batch's size only
- * while it runs. Before loading a large batch, the task waits for memory in {@link Share#LARGE_READS}, and holds that
- * memory until the task ends. The pool has one extra thread for each such task. Large batches therefore neither exhaust
- * the heap nor delay reads of small batches.
+ * A thread pool for reading stored batches that limits the memory used for large batches.
+ *
+ * <p>A task does not know a batch's size until it runs. When it finds a large batch, it blocks until it can reserve
+ * memory in {@link Share#LARGE_READS}, and keeps the reservation until it ends. The pool adds a thread for each such
+ * task, so that blocked tasks do not delay reads of small batches.
  *
  * <p>The static methods apply to the calling thread's current task, and have no effect on threads outside such a pool.
  */
@@ -18,7 +19,10 @@ public final class ReadPool extends ThreadPoolExecutor {
     /** A batch above this size counts as large. With default settings, mq's producers build smaller batches. */
     public static final int LARGE_BYTES = 2 << 20;
 
-    /** A batch may be in memory three times: in stored, decrypted and decompressed form. */
+    /**
+     * A task reserves this multiple of a batch's size, because the batch may be in memory in stored, decrypted and
+     * decompressed form at once.
+     */
     private static final int COPIES = 3;
 
     /**
@@ -110,8 +114,8 @@ public final class ReadPool extends ThreadPoolExecutor {
     }
 
     /**
-     * Adjusts the pool size to the number of tasks that read large batches. Shrinking is safe for file I/O, because the
-     * pool interrupts only idle threads.
+     * Adjusts the pool size to the number of tasks that read large batches. Shrinking interrupts only idle threads, so
+     * it cannot close a file channel that a task is reading.
      */
     private synchronized void resize(int change) {
         largeTasks += change;
@@ -119,8 +123,8 @@ public final class ReadPool extends ThreadPoolExecutor {
         if (change > 0) {
             setMaximumPoolSize(size);
             setCorePoolSize(size);
-            // Start the thread explicitly, because setCorePoolSize starts none for a task that is being queued
-            // concurrently.
+            // Start the extra thread explicitly. setCorePoolSize starts threads only for tasks that are already queued,
+            // and would miss a task that is being queued right now.
             prestartCoreThread();
         } else {
             setCorePoolSize(size);

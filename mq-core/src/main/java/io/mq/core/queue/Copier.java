@@ -26,8 +26,9 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Copies a queue's records to the dead-letter topic or to a side log. The records are read here and included in the
- * command, so that applying the command needs no disk read. Copying is idempotent, even if two nodes attempt it.
+ * Copies a queue's records to the dead-letter topic or to a side log. This class reads the records and puts them into a
+ * copy command, so that the state machine can apply the command without reading the disk. Copying is idempotent, even
+ * if two nodes attempt it.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -61,8 +62,8 @@ final class Copier {
     }
 
     /**
-     * Copies one batch of the records that must be saved before the log can be truncated to {@code start}. The result
-     * is true if it made progress.
+     * Copies records that the queue still needs to a side log, so that {@code log} can be truncated to {@code start}.
+     * Each call copies one batch. The result is true if the call made progress.
      */
     CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
         return context.readAndSubmit(() -> copy(
@@ -110,8 +111,9 @@ final class Copier {
                 if (purpose == Purpose.EDIT) {
                     throw e;
                 }
-                // Retention may delete messages that no consumer has tried to process, so such a message is dropped if
-                // it is damaged. Other damaged messages are kept until an operator handles them.
+                // A damaged record cannot be copied. Drop the message if no consumer has tried to process it, because
+                // retention would have deleted it even if it were intact. Keep any other damaged message for an
+                // operator to handle.
                 if (DamageReport.isParkedAsDamaged(item)
                         && item.attempts() == 0
                         && item.attributes().copy().isEmpty()) {

@@ -9,9 +9,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Converts between messages and dead letters. A dead letter is the original message plus headers that describe its
- * origin and its failure. If the message is already a dead letter, its headers are renamed, for example from
- * {@code mq.dead.group} to {@code mq.dead.earlier.group}. A redrive restores the names.
+ * Converts between messages and dead letters. A dead letter is the original message plus {@code mq.dead.*} headers that
+ * describe its origin and its failure.
+ *
+ * <p>A message that was consumed from a dead-letter topic already has such headers. If that message fails too, its
+ * existing headers are renamed, for example from {@code mq.dead.group} to {@code mq.dead.earlier.group}. A redrive
+ * restores the names.
  */
 final class DeadLetter {
     private static final String PREFIX = "mq.dead.";
@@ -39,7 +42,8 @@ final class DeadLetter {
     }
 
     private static Record renamed(Record record, String prefix, String newPrefix) {
-        // Return the record unchanged if possible, so that its headers stay in encoded form.
+        // If no header needs renaming, reuse the record. Rebuilding it would replace its compactly encoded headers with
+        // one object per header.
         if (record.headers().stream().noneMatch(header -> header.name().startsWith(prefix))) {
             return record;
         }

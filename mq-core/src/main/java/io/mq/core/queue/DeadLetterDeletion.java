@@ -52,9 +52,9 @@ final class DeadLetterDeletion {
                         deadLetters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
         backlogs.forEach(this::requireNoRedrive);
-        // Copy the redriven messages first, so that nothing has been deleted if copying fails. Then truncate the
-        // dead-letter logs, which drops the dead messages and so prevents further redrives. Finally, copy the messages
-        // that were redriven between those two steps.
+        // Copy twice. The first pass saves the redriven messages before anything is deleted, so a failure there loses
+        // nothing. Truncating the dead-letter logs then drops the dead messages, which prevents further redrives. The
+        // second pass saves any messages that were redriven before the truncation but missed by the first pass.
         return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
     }
 
@@ -78,8 +78,9 @@ final class DeadLetterDeletion {
     }
 
     /**
-     * Copies batches of records until none remain or no progress is made. A rejected copy command does not end the loop
-     * by itself: retention may have invalidated only that batch, and other records may still need copying.
+     * Copies the dead letters that a backlog still needs, batch by batch, until none remain or no progress is made. A
+     * copy command can be rejected because retention has just moved its records. That counts as progress, so the loop
+     * continues with the remaining records.
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);
@@ -94,8 +95,8 @@ final class DeadLetterDeletion {
     }
 
     /**
-     * Fails if the record could not be copied because it is damaged. Another replica or a backup may still have the
-     * dead letter, so an operator must decide whether to skip the message.
+     * Fails the topic's deletion if the record could not be copied because it is damaged. The message is not dropped
+     * automatically, because an operator may be able to restore it from another replica or a backup.
      */
     private CompletableFuture<Void> failIfDamaged(Item uncopied) {
         if (context.records().damaged().find(uncopied.content()).isEmpty()) {

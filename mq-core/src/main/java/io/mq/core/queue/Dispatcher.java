@@ -47,8 +47,9 @@ final class Dispatcher {
     private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
 
     /**
-     * If a partition has more blocked messages than this, only a few messages become ready at a time. The dispatcher
-     * then spreads the ready messages evenly over the members instead of filling batches.
+     * Above this number of blocked messages in a partition, the dispatcher spreads the ready messages evenly over the
+     * members instead of filling batches. In such a partition, only a few messages become ready at a time, and full
+     * batches would leave most members idle.
      */
     private static final int BLOCKED_FEW = 100;
 
@@ -70,8 +71,9 @@ final class Dispatcher {
         OptionalLong failedAt = OptionalLong.empty();
 
         /**
-         * The time since which the partition's first ready message has been waiting for a suitable member. A suspected
-         * poison message may go only to a member that holds few other messages.
+         * When the dispatcher first found that every member holds too many messages to receive the partition's next
+         * message; empty if that is not the case. This happens with a suspected poison message, which may go only to a
+         * lightly loaded member.
          */
         OptionalLong crowdedSince = OptionalLong.empty();
     }
@@ -80,8 +82,7 @@ final class Dispatcher {
      * The messages that one partition has available for leasing.
      *
      * @param unread the number of additional messages that the queue may read ahead from the log
-     * @param fairShare the number of waiting messages per member, including messages that only later lease commands
-     *     will cover; at least 1
+     * @param fairShare the partition's ready and unread messages divided by the number of members; at least 1
      */
     private record Offer(QueueId queue, Source source, BacklogSummary outlook, int unread, int fairShare) {
         int messages() {
@@ -102,7 +103,10 @@ final class Dispatcher {
         turns.execute(() -> members.add(member));
     }
 
-    /** @param lastWord runs after the removal, unless the member had already been removed */
+    /**
+     * @param lastWord a callback that runs after the member is removed. It does not run if the member was already
+     *     removed.
+     */
     void remove(Member member, Consumer<Topic> lastWord) {
         turns.execute(() -> removeNow(member, lastWord));
     }
@@ -140,8 +144,8 @@ final class Dispatcher {
     private void step() {
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
-            // The topic is gone from this node. Leave it to {@link Dispatchers} to end the members, because only that
-            // class knows whether the topic was deleted or is being replaced.
+            // The topic is gone from this node, so there is nothing to dispatch. Dispatchers.end will end the members
+            // with the right error, which depends on whether the topic was deleted or is being replaced.
             return;
         }
         topic = present.get();
@@ -157,8 +161,8 @@ final class Dispatcher {
     }
 
     /**
-     * Proposes leases for the waiting members. Returns true if more messages may be available soon, from a partition
-     * that is busy with a lease command.
+     * Proposes leases for the waiting members. Returns true if a partition with available messages has a lease command
+     * in flight. In that case, members that got nothing may be served as soon as that command completes.
      */
     private boolean serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
@@ -180,8 +184,9 @@ final class Dispatcher {
     }
 
     /**
-     * Returns the partitions that have work, in round-robin order. However, a partition comes first if its next message
-     * is a suspected poison message. Among such partitions, the lowest {@code heldMax} comes first.
+     * Returns the partitions that have work, in the order in which to serve them. Partitions whose next message is a
+     * suspected poison message come first, ordered by {@code heldMax}, because such a message needs a member that still
+     * holds few messages. The other partitions follow in round-robin order.
      */
     private List<Offer> offers(RetryPolicy retries) {
         long now = context.now();
@@ -217,9 +222,10 @@ final class Dispatcher {
     }
 
     /**
-     * Chooses the members that share a partition's available messages, and removes them from {@code hungry}. The
-     * overhead of one batch equals the cost of dozens of messages, so full batches are preferred. If there are enough
-     * messages for all members, a few members get full batches now, and later commands serve the others.
+     * Chooses the members that the partition's next lease command serves, and removes them from the given list. If
+     * there are enough messages for all members, the command gives full batches to a few members, and later commands
+     * serve the rest. This is cheaper than a small batch for every member, because each batch has the overhead of
+     * dozens of messages.
      */
     private List<MemberCredit> choose(Offer offer, List<MemberCredit> hungry, GroupSettings settings) {
         List<MemberCredit> fitting = new ArrayList<>();
@@ -237,9 +243,9 @@ final class Dispatcher {
             hungry.removeAll(new HashSet<>(fitting));
             return fitting;
         }
-        // The next message is a suspected poison message, and every member holds too many messages to receive it. Give
-        // the least loaded member nothing new until it has settled enough messages. Wait at most one lease duration,
-        // because messages held that long have evidently not crashed the consumer.
+        // The next message is a suspected poison message, and every member holds too many messages to receive it. Stop
+        // leasing to the least loaded member until it has settled enough of its messages. After one lease duration,
+        // give it the suspect anyway: the messages that it has held for so long evidently do not crash it.
         MemberCredit nearest = Collections.min(hungry, Comparator.comparingInt(MemberCredit::held));
         hungry.remove(nearest);
         long since = offer.source.crowdedSince.orElse(nanoTime());
@@ -254,8 +260,8 @@ final class Dispatcher {
         int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
         for (MemberCredit credit : chosen) {
             Member member = credit.member();
-            // The number of ready messages is known only when the command is applied, so the last member takes the
-            // remainder.
+            // Let the last member take all remaining messages, up to its credit. The exact number of ready messages is
+            // not known until the command is applied.
             boolean takesAll = demands.size() == chosen.size() - 1;
             int share = takesAll ? credit.messages() : Math.min(credit.messages(), shareMax);
             Lease lease = new Lease(
@@ -350,8 +356,9 @@ final class Dispatcher {
     }
 
     /**
-     * Releases the leases that a command with an unknown outcome may have granted. No consumer received those messages.
-     * Without the release, each message would stay leased until the lease expires, and would lose an attempt.
+     * Called after a lease command ended with an unknown outcome. The command may have leased messages that no consumer
+     * received, so this method releases them. Otherwise they would wait until their leases expire, and each would lose
+     * a delivery attempt.
      */
     private void releaseUndelivered(QueueId queue, Set<Lease> leases) {
         context.state()

@@ -38,7 +38,10 @@ public final class Dispatchers {
         this.config = config;
     }
 
-    /** @param whenKnown receives the member's dispatcher before the dispatcher starts serving the member */
+    /**
+     * @param whenKnown a callback that is given the member's dispatcher. It runs before any messages are leased to the
+     *     member.
+     */
     synchronized void add(Topic topic, Member member, Consumer<Dispatcher> whenKnown) {
         if (closedFor != null) {
             throw closedFor;
@@ -56,8 +59,8 @@ public final class Dispatchers {
         whenKnown.accept(served.dispatcher);
         served.dispatcher.add(member);
         if (context.state().topic(topic.id()).isEmpty()) {
-            // The topic was removed before this member registered, so the member missed the notification. The client
-            // learns the cause when it retries.
+            // The topic was removed just before this member registered, so the removal did not end the member. End it
+            // now with a retriable error. The client's retry will report why the topic is gone.
             end(
                     topic,
                     BrokerException.notLeading("topic '%s' is no longer on this node; retry".formatted(topic.name())));
@@ -104,8 +107,8 @@ public final class Dispatchers {
     }
 
     /**
-     * Ends the streams that another node should serve, and wakes the other dispatchers to check their timeouts. Must be
-     * called several times a second.
+     * Ends the streams of groups whose coordinator is now another node. Wakes the dispatchers of all other groups, so
+     * that they check their timeouts. Must be called several times a second.
      */
     public void review() {
         all().forEach(served -> context.host()

@@ -25,13 +25,17 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends one batch of due scheduled messages to their partition, ordered by due time and then by scheduling order. It
- * merges the pages of the partition's delay indexes, and reads a page only when the page has a due message.
+ * Appends one batch of scheduled messages to their partition once they are due. The messages are ordered by due time,
+ * and then by the order in which they were scheduled. This class finds them by merging the pages of the partition's
+ * delay indexes, and reads only pages that contain a due message.
  *
  * <p>Each instance is used once, on a thread that may block on the disk.
  */
 final class DueMessages {
-    /** The maximum number of full pages per delay index whose due times are written to disk in one step. */
+    /**
+     * The maximum number of pages per delay index that one call to {@code publish} writes to disk. A page's due times
+     * move from the heap to disk once the page is full.
+     */
     private static final int PAGES_MAX = 64;
 
     private final QueueContext context;
@@ -40,8 +44,8 @@ final class DueMessages {
     private final long now;
 
     /**
-     * The page cursors, ordered by due time. If two messages are due at the same time, the message with the longer
-     * delay was scheduled earlier and must come first. Ordering by log id achieves this, because side logs for longer
+     * One cursor per page, ordered by due time. Ties are broken by log id, which preserves the scheduling order: of two
+     * messages that are due together, the one with the longer delay was scheduled first, and side logs for longer
      * delays have lower ids.
      */
     private final PriorityQueue<Cursor> earliestFirst =
@@ -151,9 +155,9 @@ final class DueMessages {
                     .orElse(cursor.page.dueTimes());
             cursor.dueTimes = DelayIndex.unpackNumbers(new Unpacker(packed.duplicate()));
         } catch (BrokerException e) {
-            // The record with the page's due times is unreadable, so assume the latest possible due time. That record
-            // was appended after the messages, so no message is due later than the record's append time plus the side
-            // log's maximum delay.
+            // The record with this page's due times is unreadable. To avoid delivering any message early, use the
+            // latest possible due time: the record's append time plus the side log's maximum delay. This bound holds
+            // because the record was appended after all of the page's messages.
             long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
                     + SideLogKind.of(cursor.page.log()).delayMax().toMillis();
             cursor.dueTimes = new long[cursor.page.waiting().length()];

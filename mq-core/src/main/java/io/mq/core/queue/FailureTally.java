@@ -11,8 +11,9 @@ import java.util.Optional;
 /** Counts dead or parked messages by the cause and reason of their failure. Not thread-safe. */
 public final class FailureTally {
     /**
-     * The maximum number of distinct failures that are counted separately. A limit is needed because reasons may all
-     * differ, for example if they contain an id. Further distinct failures count only towards the total.
+     * The maximum number of cause and reason pairs that get their own row. Messages with further pairs count only
+     * towards the total. A limit is needed because every message may have a different reason, for example if reasons
+     * contain an id.
      */
     private static final int COUNTED_MAX = 2_000;
 

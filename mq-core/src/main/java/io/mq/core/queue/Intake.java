@@ -55,8 +55,9 @@ final class Intake {
     }
 
     /**
-     * Reads up to {@code wanted} messages, as far as memory allows, and submits them. The memory stays reserved until
-     * the command completes.
+     * Reads up to {@code wanted} messages from the log, as many as the memory budget allows, and passes them to
+     * {@code submit}. That function submits the command that adds them to the backlog. Their memory stays reserved
+     * until the command completes.
      */
     <R> CompletableFuture<R> admit(
             Topic topic,
@@ -101,8 +102,8 @@ final class Intake {
     }
 
     /**
-     * Returns the backlog entry for a damaged record. The key and size are unknown, so the message blocks no others.
-     * The broker parks the message when it tries to deliver it.
+     * Returns the backlog entry for a damaged record. The record's key and size cannot be read, so the entry has size 0
+     * and no key, and blocks no other message. The broker will park the message at its first delivery.
      */
     private Arrival damagedArrival(Place place) {
         long appendedAt = records.damaged()
@@ -124,8 +125,9 @@ final class Intake {
     }
 
     /**
-     * Returns a non-zero 63-bit hash of a message key. Among a million unsettled keys, the chance of any collision is 1
-     * in 18 million, and colliding keys only block each other.
+     * Returns a non-zero 63-bit hash, which the backlog stores instead of the message key. With a million unsettled
+     * keys, the chance of any collision is 1 in 18 million. A collision is harmless: the messages of the two keys
+     * merely wait for each other.
      */
     private static long digestOf(ByteBuffer key, MessageDigest digest) {
         digest.update(key.duplicate());

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads the copies that queue groups hold of messages that retention has deleted from a partition. The methods may
- * block on disk reads.
+ * Reads kept messages. Before retention deletes a message that a queue group still needs, the message is copied to a
+ * side log. This class reads those copies for one partition. The methods may block on disk reads.
  */
 public final class KeptMessages {
     /** The statuses to include. Dead-lettered messages are excluded, because they are in the dead-letter topic. */
@@ -32,11 +32,11 @@ public final class KeptMessages {
     private final PartitionId partition;
 
     /**
-     * One page of retained messages.
+     * One page of kept messages.
      *
      * @param start the first offset of the partition's log
      * @param end the offset that the partition's next message will get
-     * @param messages the unedited messages in offset order; empty if there are no more
+     * @param messages the messages in offset order, with their content from before any edit; empty if there are no more
      */
     public record Page(Topic topic, PartitionId partition, long start, long end, List<QueuedRecord> messages) {}
 
@@ -75,8 +75,8 @@ public final class KeptMessages {
     }
 
     /**
-     * Returns the lowest offsets in the range that are still in a backlog. Each offset maps to the backlogs that
-     * contain it.
+     * Finds the messages in an offset range that some queue group still holds. Maps each offset to the backlogs that
+     * hold it, and returns only the first {@code MESSAGES_MAX} offsets.
      */
     private NavigableMap<Long, List<Backlog>> holders(long fromInclusive, long toExclusive) {
         NavigableMap<Long, List<Backlog>> holders = new TreeMap<>();

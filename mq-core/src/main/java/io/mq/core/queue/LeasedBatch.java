@@ -92,8 +92,9 @@ public final class LeasedBatch {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<MessageSettlement> dropped = new ArrayList<>();
-        // If a message was damaged when it entered the backlog, its size was recorded as 0, so it did not count towards
-        // the lease's byte limit. Such messages may be readable again, so limit their total size here.
+        // The total size of the messages that were leased with a recorded size of 0. They were damaged when they
+        // entered the backlog, so they did not count towards the lease's byte limit. Their file may have been restored
+        // since, so the loop applies a byte limit to them.
         long unsizedBytes = 0;
         for (Granted each : share.granted) {
             if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {

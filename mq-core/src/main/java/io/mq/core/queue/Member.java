@@ -47,7 +47,7 @@ abstract class Member {
     /**
      * Called when the dispatcher has nothing to lease to this member at the moment.
      *
-     * @param mayComeSoon whether messages are available in a partition that has a command in flight
+     * @param mayComeSoon true if a partition has messages, but must first complete its current lease command
      * @return true to keep waiting, false to be removed from the dispatcher
      */
     abstract boolean idle(Topic topic, boolean mayComeSoon);

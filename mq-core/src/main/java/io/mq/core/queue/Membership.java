@@ -25,7 +25,8 @@ import java.util.Set;
 /** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
 public final class Membership extends Member {
     /**
-     * The maximum size of one batch for a stream. It is small because many streams may be waiting for their sockets.
+     * The maximum size of one batch for a stream. It is small because a batch stays in memory until it is written to
+     * the socket, and many streams may have such a batch at once.
      */
     private static final int BYTES_MAX = 128 << 10;
 
@@ -82,8 +83,8 @@ public final class Membership extends Member {
 
     public void leave(LeaveReason leaveReason) {
         dispatcher.remove(this, topic -> {
-            // A dead connection may be detected long after the worker has reconnected. In that case, do not shorten the
-            // worker's leases.
+            // After a disconnect, shorten the leases only if the worker has no other stream. A dead connection may be
+            // detected long after the worker has reconnected.
             if (leaveReason == LeaveReason.FINISHED
                     || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(partition ->
@@ -114,8 +115,8 @@ public final class Membership extends Member {
     }
 
     /**
-     * Computes the member's credit. The held messages are counted from the replicated state, because the consumer may
-     * have settled them through any node.
+     * Computes how many more messages the member can accept. Its unsettled messages are counted in the replicated
+     * backlogs rather than in this object, because the consumer may settle them through any node.
      */
     @Override
     MemberCredit credit(Topic topic) {
@@ -181,7 +182,7 @@ public final class Membership extends Member {
         worker.end(reason);
     }
 
-    /** Returns whether the member had credit when messages were last available. Thread-safe. */
+    /** Returns whether the member had credit when the dispatcher last had messages to distribute. Thread-safe. */
     boolean hasCredit() {
         return hasCredit;
     }

@@ -15,8 +15,8 @@ final class Pauses {
             "the unsettled and dead messages of this node's queues have reached mq.queues.state-bytes-max";
 
     /**
-     * The maximum number of pause descriptions per group and topic. A limit is needed because a memory shortage pauses
-     * every partition of every group, and the overview keeps all these texts in memory.
+     * The maximum number of pause descriptions per group and topic. Without a limit, the descriptions could use much
+     * heap in the broker's overview, because a memory shortage pauses every partition of every group.
      */
     private static final int NAMED_MAX = 16;
 

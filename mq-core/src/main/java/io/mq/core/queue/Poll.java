@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A single receive call. It collects ready messages from one partition after another, and waits only until it has its
- * first message.
+ * A single receive call (a long poll). The call collects ready messages from one partition after another. Once it has
+ * at least one message, it does not wait for more to arrive.
  */
 final class Poll extends Member {
-    /** The maximum number of lease commands per call. Each command costs one group commit of the journal. */
+    /**
+     * The maximum number of lease commands per call. This bounds the call's latency, because each command waits for a
+     * group commit of the journal.
+     */
     private static final int LEASES_MAX = 32;
 
     /** How long a call may exceed its requested wait time while a partition is busy with another lease command. */

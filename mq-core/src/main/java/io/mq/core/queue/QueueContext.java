@@ -27,7 +27,8 @@ import java.util.random.RandomGenerator;
 /**
  * The services and limits that all queues of a node share.
  *
- * @param background the memory budget for messages that are loaded into commands, across all groups and partitions
+ * @param background the node-wide memory budget for records that background tasks load, for example to write dead
+ *     letters
  */
 record QueueContext(
         QueueHost host,
@@ -63,8 +64,9 @@ record QueueContext(
     }
 
     /**
-     * Like {@link #read}, but retries a read-only task if the record is not on this node yet. The queue state can refer
-     * to a dead letter or copy shortly before the record becomes visible in its log.
+     * Like {@link #read}, but retries the task if a record that it needs is not on this node yet. This can happen
+     * because a backlog may refer to a new dead letter or copy shortly before that record is readable. The task must
+     * have no side effects.
      */
     <T> CompletableFuture<T> query(Supplier<T> reading) {
         return Attempts.of(
@@ -74,16 +76,17 @@ record QueueContext(
     }
 
     /**
-     * Like {@link #read}, for a task that ends by submitting a command. If earlier tasks and their commands have used
-     * up the background memory budget, the task waits until memory is free.
+     * Like {@link #read}, for a task that reads records and then submits a command. The task starts only after memory
+     * has been reserved for it in the {@code background} budget.
      */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
         MemoryAccount.Reservation step = background.reserve(STEP_HEAP_BYTES);
         return step.granted(Runnable::run)
                 .thenComposeAsync(
                         granted -> {
-                            // Release the reservation without waiting for the task's future. That future may depend on
-                            // another task, which needs memory from the same budget.
+                            // Release the reservation as soon as work.get() returns. Holding it until the returned
+                            // future completes could deadlock, because that future may wait for another task that needs
+                            // the same budget.
                             try (step) {
                                 return work.get();
                             }

@@ -37,8 +37,8 @@ public interface QueueHost {
     RecordBatch storable(Topic topic, PartitionId log, List<Record> records);
 
     /**
-     * Like {@link #storable}, for messages that are copied so that retention can delete the originals. These copies may
-     * use the reserved disk space that publishes must leave free.
+     * Like {@link #storable}, but may also use the disk space that is kept free in reserve. Used for the copies that
+     * must be written before retention can delete the originals and free space.
      */
     RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
 
@@ -72,8 +72,8 @@ public interface QueueHost {
     CompletableFuture<Topic> deadLetters(Topic origin);
 
     /**
-     * Returns the error with which this node rejects the group's streams, or empty if this node is the group
-     * coordinator.
+     * Checks whether this node may serve the group's streams. Returns empty if this node is the group coordinator, and
+     * otherwise the error to send to the client.
      */
     Optional<BrokerException> refusalOfStreams(String group);
 }

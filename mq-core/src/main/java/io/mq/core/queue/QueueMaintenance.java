@@ -33,8 +33,8 @@ public final class QueueMaintenance {
     private static final int READ_AHEAD = 1000;
 
     /**
-     * The maximum number of queues that start their first read in one step. Each pending read holds about 2 kB that no
-     * memory budget covers.
+     * The maximum number of queues for which one maintenance pass starts the first read-ahead. The limit is needed
+     * because each pending read uses about 2 kB of heap outside the memory budget.
      */
     private static final int FIRST_READS_MAX = 256;
 
@@ -103,9 +103,9 @@ public final class QueueMaintenance {
     }
 
     /**
-     * Stores the group's start offsets in newly added partitions. Only the group coordinator does this. Other nodes
-     * cannot tell whether an offset is missing because the partition is new, or because the group is being created or
-     * deleted.
+     * Stores the group's start offsets in partitions that were added to the topic. Only the group coordinator does
+     * this, because offsets are also missing while a group is being created or deleted. Other nodes cannot distinguish
+     * those cases from a new partition.
      */
     private void widen(String group, Topic topic) {
         if (!context.state().hasBegunEverywhere(group, topic)
@@ -163,7 +163,8 @@ public final class QueueMaintenance {
     /**
      * Copies the records below {@code start} that queues still need, so that retention can truncate the log.
      *
-     * @param then runs after each successful step, so that a full disk can be freed before all copying has finished
+     * @param then runs after each copy step, so that retention can start freeing a full disk before all records are
+     *     copied
      */
     public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
         for (Backlog backlog : users) {

@@ -61,7 +61,8 @@ public final class QueueOperations {
     }
 
     /**
-     * Returns the next page of messages that retention has deleted from the partition but a queue group still needs.
+     * Returns the next page of kept messages. These are unsettled messages that queue groups copied to a side log
+     * before retention deleted them from the partition.
      */
     public CompletableFuture<KeptMessages.Page> kept(String topic, int partition, long fromOffset) {
         if (fromOffset < 0) {
@@ -88,8 +89,8 @@ public final class QueueOperations {
     }
 
     /**
-     * Drops the given messages that are still in {@code state} (dead or parked) when the command is applied, and
-     * returns their number.
+     * Drops the given messages and returns how many were dropped. A message is dropped only if it is still in
+     * {@code state} (dead or parked) when the command is applied.
      */
     CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
         return settle(

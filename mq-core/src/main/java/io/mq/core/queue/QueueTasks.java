@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the background tasks of a partition leader step by step, with at most one task per name and subject.
+ * Runs the background tasks of a partition leader step by step. A task is identified by a name and a subject, such as
+ * "dead-lettering" and a queue. The same task never runs twice at once.
  *
  * <p>Thread-safe and non-blocking.
  */

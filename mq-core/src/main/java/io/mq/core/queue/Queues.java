@@ -37,7 +37,10 @@ public final class Queues {
     private final QueueOperations operations;
     private final QueueMaintenance maintenance;
 
-    /** @param background the memory budget for messages that are loaded to be copied, or to be appended when due */
+    /**
+     * @param background the memory budget for records that background tasks load, for example to write dead letters or
+     *     to append scheduled messages
+     */
     public Queues(
             QueueHost host,
             StateView state,
@@ -72,8 +75,8 @@ public final class Queues {
     }
 
     /**
-     * Leases ready messages. If the client disconnects, the caller must cancel the returned future itself (not a
-     * dependent stage), which releases any leased messages.
+     * Leases ready messages. If the client disconnects, the caller must cancel the returned future, so that any leased
+     * messages are released. Cancelling a stage derived from that future has no such effect.
      *
      * @param messagesMax the maximum number of messages; 0 means 1
      * @param wait how long to wait for the first message

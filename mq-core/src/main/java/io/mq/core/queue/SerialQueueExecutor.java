@@ -9,8 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A serial executor on a shared thread pool. After each batch of queued tasks, it also runs a fixed {@code step}
- * action. Thread-safe.
+ * Runs tasks one at a time on a shared thread pool. Each time it has drained its task queue, it runs the {@code step}
+ * action that was passed to the constructor. Thread-safe.
  */
 final class SerialQueueExecutor implements Executor {
     private static final Logger LOG = System.getLogger(SerialQueueExecutor.class.getName());
@@ -20,7 +20,8 @@ final class SerialQueueExecutor implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     /**
-     * The number of wake-ups not yet handled by a completed run. While it is positive, a run is active or scheduled.
+     * The number of {@code wake} calls that have not been fully processed. While it is positive, this executor is
+     * already running or scheduled in the pool.
      */
     private final AtomicInteger wakeUps = new AtomicInteger();
 

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 /** Groups consumers' settlements by partition and submits them as commands. Thread-safe and non-blocking. */
 final class Settler {
     /**
-     * A command takes no more settlements once their failure reasons exceed this many characters in total. The command
-     * then fits into a journal of the smallest allowed size.
+     * When the failure reasons in one command exceed this many characters, further settlements go into a new command.
+     * This keeps each command small enough for the smallest configurable journal.
      */
     private static final int REASON_CHARS_MAX = 100_000;
 

@@ -7,29 +7,35 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
 
 /**
- * Keeps the state of all queues and scheduled messages within 1.5 times {@code mq.queues.state-bytes-max}. Applying a
- * command must not fail for lack of memory, so the node that proposes a command checks this budget first. Settlements
- * are never rejected, because their memory is reserved when a message enters the backlog. The
- * {@linkplain Footprint#peak peak} footprint is the current usage plus this reserve.
+ * Limits the heap that the state of all queues and scheduled messages uses.
  *
- * <p>The constants are percentages of {@code mq.queues.state-bytes-max}. Thread-safe and non-blocking.
+ * <p>Applying a command must not fail for lack of memory, so a node checks this budget before it proposes the command.
+ * A message's state can grow when it is settled, for example by a nack. That growth is reserved when the message enters
+ * the backlog, so settlements are never rejected. The current usage plus this reserve is called the
+ * {@linkplain Footprint#peak peak} footprint.
+ *
+ * <p>In this class, "the limit" is {@code mq.queues.state-bytes-max}, and all percentages refer to it. The peak
+ * footprint may reach 150 % of the limit.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 public final class StateMemory {
     /**
-     * The memory usage at which read-ahead stops, so that groups without workers leave memory for groups with workers.
+     * Queues stop reading ahead when usage reaches this percentage of the limit. Otherwise groups without workers could
+     * take the memory that active groups need.
      */
     private static final int READ_AHEAD_PERCENT = 50;
 
     /**
-     * Queues stop adding messages to their backlogs when the peak footprint reaches this percentage of the limit. They
-     * also stop when actual usage reaches the limit. For messages without attributes, that happens first, at a peak
-     * footprint of 142 %.
+     * Queues stop adding messages to their backlogs when the peak footprint reaches this percentage of the limit, or
+     * when actual usage reaches 100 %. Messages without attributes hit the second condition first, because their peak
+     * footprint is only 1.42 times their actual usage.
      */
     private static final int ADMISSION_PERCENT = 146;
 
     /**
-     * Until the peak footprint reaches this percentage of the limit, each backlog may still grow to
-     * {@link #OPEN_ASSURED} unsettled messages.
+     * Even when memory is short, each backlog may grow to {@link #OPEN_ASSURED} unsettled messages, so that every queue
+     * makes progress. This guarantee ends when the peak footprint reaches this percentage of the limit.
      */
     private static final int ASSURED_PERCENT = 148;
 
@@ -46,8 +52,8 @@ public final class StateMemory {
     private static final int FULL_PERCENT = 150;
 
     /**
-     * The failure reason of a retried message is stored only while all reasons together fit into this percentage of the
-     * limit. This leaves space for the more important reasons of dead and parked messages.
+     * Once all failure reasons together use this percentage of the limit, no more reasons are stored for messages that
+     * will be retried. This leaves space for the more important reasons of dead and parked messages.
      */
     private static final int RETRY_REASONS_PERCENT = 25;
 
@@ -65,8 +71,8 @@ public final class StateMemory {
     private final MemoryAccount account;
 
     /**
-     * The last measured footprint, plus all reservations that the measurement may have missed. Modified only while
-     * holding {@code this}.
+     * The estimated current footprint: the last measurement, plus the reservations of all commands that had not
+     * completed when that measurement began. Modified only while holding {@code this}.
      */
     private volatile Footprint estimate = Footprint.NONE;
 
@@ -105,7 +111,10 @@ public final class StateMemory {
         return account.limit() * percent / 100;
     }
 
-    /** Returns whether memory is so short that each queue admits only its guaranteed minimum of messages. */
+    /**
+     * Returns whether the budget is used up. A backlog then takes new messages only while it has fewer than
+     * {@code OPEN_ASSURED} unsettled ones.
+     */
     boolean isShort() {
         return freeBytes(measured) <= 0;
     }
@@ -123,7 +132,7 @@ public final class StateMemory {
         return summary.leased() == 0 || measured.peak() < percent(FULL_PERCENT);
     }
 
-    /** Returns the number of messages that the memory budget allows a queue to admit. */
+    /** Returns how many more messages the memory budget allows a queue to add to its backlog. */
     long capacity(BacklogSummary summary) {
         Footprint now = estimate;
         long assured = Math.min(OPEN_ASSURED - summary.open(), messagesIn(percent(ASSURED_PERCENT) - now.peak()));
@@ -175,7 +184,7 @@ public final class StateMemory {
             }
         }
 
-        /** Releases the memory of messages that were reserved but not admitted. */
+        /** Shrinks the reservation by {@code count} messages, when fewer messages were read than were reserved. */
         void removeMessages(int count) {
             synchronized (StateMemory.this) {
                 add(Footprint.of((long) -count * Footprint.MESSAGE_BYTES_MAX));

@@ -91,8 +91,8 @@ final class StoredRecords {
      *     {@link DamagedRecords#requireDamage}
      */
     Optional<Stored> find(Place place) {
-        // The next call may wait for memory. Hold no reference to the cached batch during that wait, so that the batch
-        // can be freed, and look it up again afterwards.
+        // ReadPool.admit may block until memory is free. Look the cached batch up again afterwards instead of keeping
+        // it in a variable, so that the GC can free the batch during the wait.
         ReadPool.admit(remembered(place).map(Batch::uncompressedSize).orElse(0));
         Optional<Batch> batch = remembered(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
@@ -116,7 +116,8 @@ final class StoredRecords {
     }
 
     /**
-     * Returns whether a record is known to be damaged and still is. Reads the disk only if damage was found earlier.
+     * Returns whether an earlier read found the record damaged and the record is still unreadable. Does not read the
+     * disk for a record without known damage.
      */
     boolean isDamaged(Place place) {
         if (damaged.find(place).isEmpty()) {
@@ -167,8 +168,8 @@ final class StoredRecords {
             damaged.remove(place);
             return Optional.of(batch);
         } catch (OffsetOutOfRangeException e) {
-            // The offset is also out of range while a snapshot from another node is replacing the log. Do not mistake
-            // that for a deletion by retention.
+            // An offset out of range normally means that retention has deleted the record. But if a snapshot from
+            // another node is replacing the log, the record may still exist, so make the caller retry.
             if (!state.log(place.log()).equals(Optional.of(log))) {
                 throw notHere();
             }
@@ -186,8 +187,8 @@ final class StoredRecords {
         try {
             return read(log, place, READ_BYTES);
         } catch (IOException e) {
-            // The read covered several batches, and the damage (a truncated file or an undecryptable batch) may be in a
-            // later one. Retry with only the wanted batch.
+            // Retry with only the wanted batch. The failed read may have covered several batches, and the damage (a
+            // truncated file or an undecryptable batch) may be in a later one.
             return read(log, place, 1);
         }
     }
@@ -201,7 +202,10 @@ final class StoredRecords {
         return BrokerException.notLeading("the message is currently unavailable on this node; retry");
     }
 
-    /** Caches the leading batches of a slice and returns the first. */
+    /**
+     * Caches the batches of a slice, up to {@code READ_BYTES} of decompressed data. Returns the first batch, which is
+     * always cached.
+     */
     private Batch remember(Topic topic, PartitionId log, LogSlice slice) {
         List<Batch> batches = new ArrayList<>();
         long restored = 0;

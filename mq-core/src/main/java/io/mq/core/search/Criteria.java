@@ -33,8 +33,8 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
     }
 
     /**
-     * Converts text to lower case for comparison. The Greek sigma has two lower-case forms, depending on its position
-     * in a word. The search text may be only part of a word, so both forms are mapped to one.
+     * Converts text to lower case for a case-insensitive search. Also replaces the word-final Greek sigma (ς) with the
+     * ordinary one (σ). Otherwise a search text that ends in a sigma would not match in the middle of a word.
      */
     private static String folded(String text) {
         return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
@@ -62,7 +62,8 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
     }
 
     /**
-     * Searches UTF-8 bytes in chunks. Decoding and lower-casing a large payload at once would need six times its size.
+     * Returns whether the UTF-8 bytes contain the search text. Works in chunks, because decoding and lower-casing a
+     * whole payload would need six times its size in memory.
      */
     private boolean isIn(ByteBuffer bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);

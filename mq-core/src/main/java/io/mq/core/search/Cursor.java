@@ -54,7 +54,9 @@ record Cursor(int topicId, Direction direction, List<Range> ranges) {
         return ranges.stream().mapToLong(Range::size).sum();
     }
 
-    /** Returns a cursor that is positioned at the end of each range, for following newer messages. */
+    /**
+     * Returns a forward cursor that starts where this cursor's ranges end. A tail uses it to read only newer messages.
+     */
     Cursor beyond() {
         return new Cursor(
                 topicId,

@@ -11,8 +11,8 @@ import java.util.Optional;
  *
  * @param scanned the number of messages that this request examined
  * @param remaining the number of messages that remain to be examined
- * @param unsearched if a tail found fewer existing messages than requested, the number of older messages that it did
- *     not examine
+ * @param unsearched the number of older messages that a tail request left unexamined when it stopped before finding the
+ *     requested number of recent matches; otherwise 0
  * @param cursor the cursor for the next request; empty when the search is complete
  */
 public record Findings(List<Hit> hits, long scanned, long remaining, long unsearched, Optional<String> cursor) {

@@ -19,7 +19,10 @@ import java.util.OptionalLong;
  * thread-safe.
  */
 final class PartitionWalk {
-    /** The initial estimate of the number of messages per read, used until a read reveals their actual size. */
+    /**
+     * How many messages the first backward read steps back. Later reads derive the distance from the actual message
+     * sizes.
+     */
     private static final int FIRST_STRIDE = 64;
 
     private final PartitionId partition;
@@ -63,7 +66,10 @@ final class PartitionWalk {
         return rank;
     }
 
-    /** Computes the rank of the next batch from its header. Returns false if no batch remains. */
+    /**
+     * Sets {@code rank} from the append time of the next batch, without reading the batch's records. Returns false if
+     * no batch remains.
+     */
     boolean tryRank() {
         if (rest.size() == 0) {
             return false;
@@ -71,7 +77,8 @@ final class PartitionWalk {
         OptionalLong time = batches.isEmpty()
                 ? log.findAppendTime(nextOffset())
                 : OptionalLong.of(batches.element().appendTimeMillis());
-        // If the timestamp cannot be read, rank the batch first, so that reading it reveals the problem.
+        // If the append time is unavailable, sort this partition first. The scan then reads the batch next, and finds
+        // out whether it is damaged or deleted.
         rank = time.isEmpty() ? Long.MIN_VALUE : (isBackward ? -1 : 1) * time.getAsLong();
         return true;
     }
@@ -114,8 +121,9 @@ final class PartitionWalk {
     }
 
     /**
-     * Reads the batches at the end of the remaining range. A log can only be read forward, so this method estimates
-     * where to start. If the read stops short of the range's end, the method tries again from half the distance.
+     * Reads the last batches of the remaining range, for a backward search. A log can only be read forward, so this
+     * method estimates a start offset from which one read reaches the end of the range. If the read falls short, it
+     * retries from an offset at least halfway closer to the end.
      */
     private LogSlice lastSlice() throws IOException, OffsetOutOfRangeException {
         Optional<LogSlice> piece = context.batches().findPiece(partition, rest.to() - 1);
@@ -132,7 +140,8 @@ final class PartitionWalk {
             context.batches().loadBefore(partition, log, batch, rest.to());
         }
         long messages = slice.nextOffset() - slice.batches().get(0).baseOffset();
-        // Aim to fill only three quarters of the next read, because message sizes vary.
+        // Estimate how many messages the next read should step back. Aim for only three quarters of readBytes, because
+        // earlier messages may be larger.
         stride = slice.batches().size() == 1 && slice.sizeInBytes() > readBytes / 2
                 ? 1
                 : Math.max(1, messages * readBytes * 3 / 4 / slice.sizeInBytes());

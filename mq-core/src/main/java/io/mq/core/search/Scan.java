@@ -27,7 +27,10 @@ import java.util.stream.IntStream;
  * Not thread-safe.
  */
 final class Scan {
-    /** Together with {@link #TIME_MAX}, limits the cost of one request so that it does not starve other requests. */
+    /**
+     * The maximum number of bytes that one request scans. This limit and {@link #TIME_MAX} keep a request from starving
+     * other requests.
+     */
     private static final long SCANNED_BYTES_MAX = 64 << 20;
 
     private static final Duration TIME_MAX = Duration.ofSeconds(2);

@@ -65,8 +65,8 @@ public final class Searches {
     }
 
     /**
-     * Searches the messages that existed at the time of the first request. A response may have no hits but still have a
-     * cursor.
+     * Returns the next page of a search. All pages cover only the messages that existed when the first page was
+     * requested. A page can be empty although the search is not finished, so continue until a response has no cursor.
      */
     public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
         return admit(searchPermits, searching, query, topic -> {
@@ -85,8 +85,8 @@ public final class Searches {
     }
 
     /**
-     * Waits for messages after the query's cursor, or after the current end of the topic, and returns them oldest
-     * first.
+     * Waits for new matching messages and returns them oldest first, like {@code tail -f}. Starts at the query's
+     * cursor, or at the current end of the topic if there is no cursor.
      *
      * @param last if the query has no cursor, up to this many of the newest existing matches are returned immediately
      */

@@ -41,7 +41,10 @@ public final class AccessAdministration {
 
     private static final int EVENTS_DEFAULT = 100;
 
-    /** Keeps a response within the default 4 MiB message limit of gRPC clients. */
+    /**
+     * The maximum number of audit events per response. It keeps the response within the default 4 MiB message limit of
+     * gRPC clients.
+     */
     private static final int EVENTS_MAX = 1_000;
 
     /** The number of recent audit events (about 2 MB) that are searched when filtering by outcome. */
@@ -52,8 +55,8 @@ public final class AccessAdministration {
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
 
     /**
-     * The maximum number of tokens that users can create for themselves. Each permission in a token's {@code limits}
-     * counts as one more token. The maximum amounts to about 2 MiB of heap per user.
+     * The maximum number of tokens that users can create for themselves, which amounts to about 2 MiB of heap per user.
+     * A token that is restricted to n permissions counts as n + 1 tokens.
      */
     private static final int OWN_TOKENS_MAX = 2_500;
 
@@ -106,8 +109,8 @@ public final class AccessAdministration {
     }
 
     /**
-     * Requires the caller to be an administrator or the given user. A user who signed in with a token does not qualify,
-     * because the token could then be used to create another token that never expires.
+     * Requires the caller to be an administrator or the given user. In the second case, the caller must not have signed
+     * in with a token. Otherwise the holder of a short-lived token could create a token that never expires.
      */
     private void requireAdministratorOr(String user) {
         Caller caller = authorizer.caller();
@@ -128,7 +131,8 @@ public final class AccessAdministration {
         String valid = Subject.requireValidName("name", name);
         Set<String> validRoles = requireValidRoles(roles);
         if (policy().user(valid).isPresent()) {
-            // Fail before the expensive password hash. The journal command repeats this check.
+            // Fail early to avoid hashing the password, which is expensive. The state machine checks again when it
+            // creates the user.
             throw BrokerException.of(
                     Reason.USER_EXISTS, "user '%s' already exists".formatted(valid), Map.of("name", valid));
         }
@@ -171,7 +175,7 @@ public final class AccessAdministration {
 
     private CompletableFuture<Optional<String>> hash(String user, Optional<String> password) {
         if (password.isPresent() && user.contains(":")) {
-            // In Basic authentication, the user name ends at the first colon.
+            // Such a user could never sign in, because in Basic authentication the user name ends at the first colon.
             throw BrokerException.of(
                     Reason.INVALID_NAME,
                     "a user with a password cannot have ':' in the name; omit the password, or choose another name",
@@ -233,8 +237,8 @@ public final class AccessAdministration {
     /**
      * Explains why an operation is allowed or denied. Only an administrator may query another user.
      *
-     * @param user the user to check, or empty for the caller. The caller's token limits and external roles are
-     *     considered only if this is empty.
+     * @param user the user to check, or empty for the caller. Token limits and roles from an identity provider are
+     *     known only for the caller, so they are ignored for other users.
      * @param operation the name of a single operation
      * @param resource in rule syntax, but without wildcards
      */

@@ -19,8 +19,8 @@ final class Accounts {
     static final int COUNT_MAX = 10_000;
 
     /**
-     * An account that is unused for one whole period is removed. The period is far longer than a metrics scrape
-     * interval.
+     * An account is removed after it has been unused for a whole period of this length. The period is far longer than a
+     * metrics scrape interval, so the account's final counts are still scraped.
      */
     static final Duration IDLE_PERIOD = Duration.ofHours(1);
 
@@ -64,7 +64,8 @@ final class Accounts {
     /**
      * Removes the accounts that were unused during the last period. Must be called periodically.
      *
-     * @param withStreams supplies the accounts of open streams, which are in use even without a new sign-in
+     * @param withStreams supplies the accounts that have open streams. They are kept, because a stream signs in only
+     *     once and would otherwise look idle.
      */
     synchronized void removeIdle(Supplier<Set<Account>> withStreams) {
         long now = nanoClock.getAsLong();

@@ -44,7 +44,10 @@ public final class Authorizer {
 
     private volatile Known known;
 
-    /** The operations that a long-lived call has used, to be authorized again periodically. Null for other calls. */
+    /**
+     * The operations that a long-lived call has been allowed so far. They are rechecked periodically to detect a
+     * revoked permission. Null if the call is not long-lived.
+     */
     private final Set<Use> uses;
 
     /** The latest entry of {@link #uses}. It saves a set insertion when a stream repeats the same operation. */
@@ -93,8 +96,8 @@ public final class Authorizer {
         Known current = known;
         int revision = policy.revision();
         if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
-            // The revision number was read first. If the policy changes during the following reads, the next check sees
-            // a newer revision and reloads.
+            // A concurrent policy change is safe here. The result is cached under the revision that was read above, so
+            // the next check would see a newer revision and reload.
             Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::gone);
             current = new Known(
                     revision,

@@ -3,8 +3,8 @@ package io.mq.core.session;
 import java.util.function.LongSupplier;
 
 /**
- * A token bucket that enforces a per-second rate. Sizes are not known in advance, so the balance may become negative.
- * The caller must then wait until the bucket has refilled to zero.
+ * A token bucket that enforces a per-second rate. The size of a request is not known in advance, so tokens are taken
+ * afterwards and the balance may become negative. The client must then wait until the balance is back at zero.
  *
  * <p>Thread-safe.
  */

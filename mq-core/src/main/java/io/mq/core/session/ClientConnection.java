@@ -14,7 +14,10 @@ import java.util.Set;
  */
 public final class ClientConnection {
 
-    /** The retry delay after a refusal. A client may reconnect before the node has seen its old connection close. */
+    /**
+     * The retry delay suggested to a client that is over its connection quota. A retry may well succeed, because a
+     * client can reconnect before this node notices that the old connection has closed.
+     */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** This field and the next are guarded by {@code this}. */

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Records the creator of each topic and enforces topic quotas. A single node creates all topics of a cluster, so that
- * node knows every creation in progress.
+ * Records the creator of each topic and enforces topic quotas. Creations in progress are tracked only in memory. That
+ * is enough even in a cluster, because a single node creates all topics.
  *
  * <p>Thread-safe and non-blocking.
  */

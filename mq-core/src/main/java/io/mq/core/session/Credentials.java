@@ -18,7 +18,10 @@ public record Credentials(
         String address,
         Optional<String> forwardedCaller) {
 
-    /** Enough for a JWT with 600 group ids; Microsoft Entra puts at most 200 into a token. */
+    /**
+     * The maximum length of the {@code authorization} header. It fits a JWT with 600 group ids. For comparison,
+     * Microsoft Entra puts at most 200 into a token.
+     */
     static final int AUTHORIZATION_CHARS_MAX = 32 << 10;
 
     /** The total header size that gRPC and HTTP listeners must accept, so that the longest credentials fit. */

@@ -32,8 +32,9 @@ import java.util.function.Supplier;
 final class GroupAccess {
 
     /**
-     * The minimum age at which a filter scope is removed if its group has no filter. A scope is stored before its
-     * filter, so a younger scope may belong to a filter that is about to be stored.
+     * A filter scope lists the topics that the author of a group's filter may consume. If the group has no filter, the
+     * scope is removed, but only once it is this old. The delay is needed because a new scope is stored shortly before
+     * its filter.
      */
     private static final Duration UNUSED_SCOPE_AGE = Duration.ofMinutes(5);
 
@@ -53,8 +54,8 @@ final class GroupAccess {
     }
 
     /**
-     * Throws if the user who set the group's filter was not allowed to consume the topic at that time. Must be called
-     * before the group starts consuming a topic.
+     * Checks that the group's filter may be applied to the topic. That requires that the filter's author was allowed to
+     * consume the topic when setting the filter. Must be called before the group starts consuming a topic.
      */
     void requireFilterCovers(String group, String topic) {
         Optional<FilterScope> scope = entries.policy().filterScope(group);
@@ -75,8 +76,8 @@ final class GroupAccess {
     }
 
     /**
-     * Runs the deletion if the caller has at least one permission on each topic of the group. A seek has the same
-     * requirement.
+     * Runs {@code deletion} if every topic of the group is visible to the caller, that is, if the caller has some
+     * permission on each. Seeking a group in a topic has the same requirement.
      */
     <T> CompletableFuture<T> whenDeletable(String group, Supplier<CompletableFuture<T>> deletion) {
         if (authorizer.consumableTopics().coversEveryTopic()) {
@@ -90,7 +91,10 @@ final class GroupAccess {
         });
     }
 
-    /** Runs the alteration if the caller's permissions on the group's topics allow the change. */
+    /**
+     * Checks that the caller has the topic permissions that the change of group settings needs, and then runs
+     * {@code alteration}.
+     */
     <T> CompletableFuture<T> whenAlterable(
             String group,
             GroupSettings.Change change,
@@ -113,7 +117,11 @@ final class GroupAccess {
                 .thenCompose(stored -> withinScope.get());
     }
 
-    /** @return true if the group's filter must from now on be limited to the topics that the caller may consume */
+    /**
+     * Throws if the caller lacks the topic permissions for this change.
+     *
+     * @return true if a filter scope must be stored, which limits the filter to the topics that the caller may consume
+     */
     private boolean requireAlterable(String group, GroupSettings.Change change) {
         Optional<GroupDescription> found = find(group);
         List<String> topics = found.map(GroupDescription::topics).orElse(List.of());
@@ -127,14 +135,14 @@ final class GroupAccess {
         if (isNewFilter && !mayFilter) {
             throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");
         }
-        // New settings can discard messages. A caller with the seek permission on the group could skip those messages
-        // anyway.
+        // Changing the settings can discard messages, so it normally needs consume on all of the group's topics. Also
+        // allow a caller who may seek the group, because a seek can discard the same messages.
         boolean maySkipAll = authorizer.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
         if (!after.equals(before) && !consumesAll && !maySkipAll) {
             throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
         }
-        // Applications resend their settings at each start. If the filter is unchanged and was valid for all topics (it
-        // has no scope), do not restrict it to this caller's topics.
+        // Store no scope if the caller merely repeats a filter that is valid for all topics. Applications resend their
+        // settings at each start, and that must not restrict the filter to their own topics.
         return mayFilter
                 && change.filter().filter(filter -> !filter.isEmpty()).isPresent()
                 && (isNewFilter || entries.policy().filterScope(group).isPresent());

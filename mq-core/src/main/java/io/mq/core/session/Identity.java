@@ -87,8 +87,8 @@ public sealed interface Identity {
     }
 
     /**
-     * A user who signed in with a client certificate. Certificates are issued for mq's own users, so the identity is
-     * valid even if an mq user of that name has a password.
+     * A user who signed in with a client certificate. Unlike an external identity ({@code Named}), this identity may
+     * have the name of a local user with a password, because certificates are issued for mq's own users.
      */
     record Certified(String name, Instant end) implements Identity {
 
@@ -100,9 +100,9 @@ public sealed interface Identity {
     }
 
     /**
-     * A user from an external identity provider. The identity is invalid if a local mq user has the same name and a
-     * password. Withholding only the local user's roles would not be safe: the external user would still get the local
-     * user's rules and tokens, and could change the password.
+     * A user from an external identity provider. The identity is invalid if its name belongs to a local user with a
+     * password, because the external user could take over that account. Merely withholding the local user's roles would
+     * not prevent this, since rules, tokens and password changes all go by user name.
      */
     record Named(String name, Set<String> roles, Instant end) implements Identity {
 

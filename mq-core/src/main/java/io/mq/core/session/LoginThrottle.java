@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 final class LoginThrottle {
 
     /**
-     * The shortest delay. It is far longer than a password check, so that one address can use only a small share of a
-     * CPU.
+     * The shortest delay between attempts from a throttled address. It is far longer than a password check takes, so
+     * one address cannot keep a CPU busy.
      */
     private static final Duration DELAY_MIN = Duration.ofSeconds(1);
 
@@ -34,14 +34,14 @@ final class LoginThrottle {
     private static final int DOUBLINGS_MAX = 20;
 
     /**
-     * The quiet period after which an address's failures are cleared. The period is so long that an attacker who waits
-     * for it gets fewer guesses than one who tries once per {@link #DELAY_MAX}.
+     * An address's failures are cleared after this long without another failure. The period is long enough that waiting
+     * for the reset does not help an attacker: guessing once per {@link #DELAY_MAX} yields more attempts.
      */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
 
     /**
-     * The number of user names tracked per address. Failures for further names still count, but a correct password
-     * cannot clear them.
+     * The maximum number of user names per address whose failures are counted individually. Failures for further names
+     * only add to the address's total, so a later correct password cannot clear them.
      */
     private static final int USERS_MAX = 4;
 
@@ -92,7 +92,10 @@ final class LoginThrottle {
         }
     }
 
-    /** Shortens a user name to a fixed length, which bounds the whole table at about 6 MiB. */
+    /**
+     * Hashes a user name to a short, fixed length, so that {@code byAddress} stays within about 6 MiB however long the
+     * names are.
+     */
     private static String digest(String name) {
         return AccessToken.hash(name).substring(0, DIGEST_CHARS);
     }

@@ -40,12 +40,16 @@ final class PasswordChecks {
      */
     private static final int CALLS_MAX = 512;
 
-    /** The retry delay, which is about the time needed to drain half of the queue. */
+    /**
+     * The retry delay suggested to a client when too many password checks are waiting. About half of a full queue
+     * drains in this time.
+     */
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
     /**
-     * The maximum number of different passwords that are checked at a time for one user and address. Programs on one
-     * machine may send both the old and the new password, but a third password suggests guessing.
+     * The maximum number of different passwords that are checked concurrently for one user and address. Two are allowed
+     * because, after a password change, programs on one machine may send both the old and the new password. A third
+     * suggests guessing.
      */
     private static final int RIVALS_MAX = 2;
 
@@ -63,7 +67,7 @@ final class PasswordChecks {
 
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-    /** Ensures that an identity store outage logs only one warning. */
+    /** Whether the last call to an identity store failed. Used to log only one warning per outage. */
     private volatile boolean isStoreFailing;
 
     private record Attempt(String user, CharBuffer password, String address) {}
@@ -144,7 +148,7 @@ final class PasswordChecks {
     }
 
     private Identity checkNow(String user, char[] password, String address) {
-        // The address may have become throttled while this check was queued.
+        // Check the throttle again, because other attempts from this address may have failed while this one was queued.
         loginThrottle.requireTurn(address);
         Identity identity = find(user, password).orElseThrow(() -> {
             loginThrottle.failed(address, user);

@@ -85,8 +85,9 @@ public final class QueueSession {
     }
 
     /**
-     * Alters a log group or a queue group. Adding a topic to the group needs {@code consume} on the topic. If the
-     * caller may seek the group and sets no filter, the topic only has to be visible to the caller.
+     * Changes the settings of a log group or a queue group, and adds topics to it. Adding a topic normally needs
+     * {@code consume} on that topic. As an exception, a caller with {@code seek} on the group may add any visible
+     * topic, provided that the request sets no filter.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
         boolean maySeek = authorizer.allows(Operation.SEEK, Kind.GROUP, group);
@@ -168,8 +169,8 @@ public final class QueueSession {
     }
 
     /**
-     * Fetches unsettled messages that queue groups copied before retention deleted them from the partition. The request
-     * names no group, so a permission on the topic is enough.
+     * Fetches kept messages: unsettled messages that were copied to a side log before retention deleted them. The
+     * result is not specific to a group, so only {@code consume} on the topic is needed.
      */
     public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
         return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))

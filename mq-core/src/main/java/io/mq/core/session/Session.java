@@ -86,8 +86,8 @@ public final class Session {
     }
 
     /**
-     * Checks a permission at three points: now, periodically while the call waits, and before the result is delivered.
-     * See {@link WaitingCalls#guard}.
+     * Runs a call that may wait for messages, and fails it if the caller loses permission. {@code check} runs before
+     * the call, periodically while it waits, and before its result is delivered. See {@link WaitingCalls#guard}.
      */
     <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         check.run();
@@ -121,7 +121,8 @@ public final class Session {
      * Returns a session for a long-lived call, such as a stream. {@linkplain #close Close} the session when the call
      * ends.
      *
-     * @param end receives the error that must end the call if the caller loses a permission that the call uses
+     * @param end a callback that must end the call with the given error. It is invoked if the caller loses a permission
+     *     that the call has used.
      */
     public Session longLived(Consumer<BrokerException> end) {
         return sessions.longLived(this, end);
@@ -185,7 +186,10 @@ public final class Session {
                 Operation.DELETE, Resource.topic(name), () -> broker.topics().delete(name));
     }
 
-    /** Shredding rotates the master key of all topics, so it also needs {@code alter} on the cluster. */
+    /**
+     * Shreds a topic. Besides {@code delete} on the topic, this needs {@code alter} on the cluster, because shredding
+     * rotates the master key that all topics share.
+     */
     public CompletableFuture<Shredded> shredTopic(String name) {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         return alterCluster(
@@ -207,7 +211,7 @@ public final class Session {
         return broker.topics().describe(name);
     }
 
-    /** Describes a topic that an authorized operation has returned, without another permission check. */
+    /** Describes a topic without checking permissions. Pass only a topic that an authorized operation has returned. */
     public TopicDescription describeTopic(Topic topic) {
         return broker.topics().describe(topic);
     }
@@ -265,8 +269,8 @@ public final class Session {
     }
 
     /**
-     * Checks the permission to publish dead letters. A consumer of a topic may publish to that topic's dead-letter
-     * topic, unless a rule denies that.
+     * Checks that the caller may publish to {@code <topic>.dlq}. The permission to consume {@code topic} is enough,
+     * unless a deny rule forbids publishing to the dead-letter topic.
      */
     private void requireDeadLetters(String topic) {
         String deadLetters = topic + Names.DEAD_LETTER_SUFFIX;
@@ -287,8 +291,8 @@ public final class Session {
     }
 
     /**
-     * Counts the batch against the publish quota, but does not enforce the quota. Callers enforce it with
-     * {@link #requirePublishQuota} or {@link #publishPauseNanos}.
+     * Publishes a batch and counts it against the publish quota. This method does not enforce the quota; callers do
+     * that with {@link #requirePublishQuota} or {@link #publishPauseNanos}.
      */
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
@@ -416,7 +420,10 @@ public final class Session {
         return broker.groups().commitFromFetchSession(group, topic, partition, offset, metadata, generation);
     }
 
-    /** A commit also needs {@code consume} on the topic, because in a queue group it settles a message. */
+    /**
+     * Checks that the caller may commit offsets. This needs {@code consume} on the topic as well as on the group,
+     * because a commit in a queue group acknowledges a message.
+     */
     private void requireCommitter(String group, String topic) {
         authorizer.require(Operation.CONSUME, Kind.GROUP, group);
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
@@ -442,8 +449,8 @@ public final class Session {
     }
 
     /**
-     * Seeks the group in each of its topics that is visible to the caller, one at a time in name order. If a seek
-     * fails, the earlier seeks are not rolled back.
+     * Seeks the group in all of its topics, except those hidden from the caller. The topics are processed one at a time
+     * in name order. If a seek fails, the earlier seeks are not rolled back.
      */
     public CompletableFuture<List<TopicSeekResult>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
         authorizer.require(Operation.SEEK, Kind.GROUP, group);
@@ -492,7 +499,10 @@ public final class Session {
                                 () -> broker.groups().delete(group)));
     }
 
-    /** Must be called before any information about this node or the cluster is returned to the caller. */
+    /**
+     * Checks that the caller may describe the cluster. Call this before returning any information about this node or
+     * the cluster.
+     */
     public void requireClusterVisible() {
         authorizer.require(Operation.DESCRIBE, Kind.CLUSTER, Resource.CLUSTER.name());
     }

@@ -204,7 +204,8 @@ public final class Sessions {
 
     private CompletableFuture<Session> signInAsGiven(Credentials credentials) {
         if (isFromNode(credentials)) {
-            // A node calls either on behalf of a client or anonymously. The name in its certificate is not a user name.
+            // Another node is calling. Use the identity of the client whose call it forwards, or treat the call as
+            // anonymous if there is none. The name in a node's certificate is not a user name.
             return CompletableFuture.completedFuture(credentials
                     .forwardedCaller()
                     .map(this::ofForwarded)
@@ -283,7 +284,10 @@ public final class Sessions {
                 .orElseThrow(AuthorizationHeader::unknownToken);
     }
 
-    /** Checks the validity period again, because a resumed TLS session skips certificate validation. */
+    /**
+     * Returns the identity for a client certificate. The validity period is checked here as well as in the TLS
+     * handshake, because a resumed TLS session skips certificate validation.
+     */
     private Identity ofCertificate(X509Certificate certificate) {
         Instant end = certificate.getNotAfter().toInstant();
         try {

@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Caches verified {@code authorization} headers, so that bcrypt does not run for every call. The cache stores only
- * hashes of the headers, keyed with a random per-process secret, so it contains no passwords.
+ * Caches verified {@code authorization} headers, so that bcrypt does not run for every call. To keep passwords out of
+ * the cache, it stores only a hash of each header, salted with a random per-process secret.
  *
  * <p>Thread-safe.
  */
 final class VerifiedHeaderCache {
 
     /**
-     * The cache size. It holds about 10,000 credentials, or 300 JWTs with 150 groups each. A JWT that is not cached
-     * costs one signature check.
+     * The maximum heap size of the cache. It fits about 10,000 ordinary credentials, or 300 JWTs with 150 groups each.
+     * Evicting a JWT is cheap, because verifying it again takes only one signature check.
      */
     private static final long BYTES_MAX = 4 << 20;
 

@@ -18,8 +18,8 @@ final class WaitingCalls {
     private final Map<CompletableFuture<?>, Runnable> checks = new ConcurrentHashMap<>();
 
     /**
-     * Returns the call's result if the permission check still passes when the result arrives. Cancelling or failing the
-     * returned future also fails the call.
+     * Wraps a pending call so that its result is delivered only if {@code check} still passes by then. Cancelling or
+     * failing the returned future also fails {@code call}.
      *
      * @param check throws a {@link BrokerException} if the caller is no longer authorized
      * @param discard receives a result that is not delivered to the caller

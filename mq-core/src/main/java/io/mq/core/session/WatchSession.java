@@ -27,8 +27,8 @@ public final class WatchSession {
     }
 
     /**
-     * Returns the current statistics, restricted to the resources that are visible to the caller, so that totals reveal
-     * nothing about other resources.
+     * Returns the current statistics of the resources that are visible to the caller. Hidden resources are left out of
+     * the totals too, so that nothing can be inferred about them.
      */
     public CompletableFuture<Sample> sample() {
         authorizer.requireUser();

@@ -34,7 +34,7 @@ class AppendWaitersTest {
     }
 
     @Test
-    void waiterThatWasRemovedIsNotWokenAndLeavesNothingBehind() {
+    void removedWaiterIsNotWokenOrLeaked() {
         Runnable waiter = () -> woken.add("a");
         waiters.add(PARTITION, waiter);
         waiters.remove(PARTITION, waiter);

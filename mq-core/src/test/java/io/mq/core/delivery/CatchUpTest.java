@@ -56,7 +56,7 @@ class CatchUpTest {
     }
 
     @Test
-    void otherTasksWaitForOneRunOnly() {
+    void otherTaskWaitsForAtMostOneCatchUpTask() {
         AtomicBoolean hasRun = new AtomicBoolean();
         fair.execute(() -> hasRun.set(true));
         pool.runOne();
@@ -65,7 +65,7 @@ class CatchUpTest {
     }
 
     @Test
-    void subscriptionWithASmallerBacklogOvertakes() {
+    void subscriptionWithSmallBacklogOvertakesLaggingSubscriptions() {
         publishToBystander(20);
         for (int i = 0; i < 4; i++) {
             pool.runOne();
@@ -74,7 +74,7 @@ class CatchUpTest {
     }
 
     @Test
-    void otherTasksDoNotStarveThoseThatCatchUp() {
+    void otherTasksDoNotStarveLaggingSubscriptions() {
         for (int i = 0; i < 1000; i++) {
             fair.execute(() -> {});
         }

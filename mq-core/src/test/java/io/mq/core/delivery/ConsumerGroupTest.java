@@ -66,7 +66,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void partitionsThatChangeHandsCostNoRebalanceEach() {
+    void joinDoesNotRebalanceOncePerMovedPartition() {
         topic = fixture.create("wide", 1000);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         Member first = new Member("m0");
@@ -78,14 +78,15 @@ class ConsumerGroupTest {
             executor.runAll();
         }
 
-        // About 1,100 partitions move, and a rebalance allocates 100 kB.
+        // About 1,100 partitions move, and one rebalance allocates 100 kB. A rebalance for each move would allocate
+        // about 110 MB, far above this limit.
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(25 << 20);
         assertThat(IntStream.range(0, 4))
                 .allSatisfy(i -> assertThat(first.partitions("g", "m" + i)).hasSize(250));
     }
 
     @Test
-    void onlyMemberGetsEverything() {
+    void singleMemberReceivesAllPartitions() {
         Member a = new Member("a");
         publishToAll("m");
         assertThat(a.subscriber.payloads()).containsExactlyInAnyOrder("m0", "m1", "m2", "m3");
@@ -103,7 +104,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void memberBeyondTheNumberOfPartitionsWaitsForAnothersEnd() {
+    void surplusMemberIsIdleUntilAnotherLeaves() {
         topic = fixture.create("narrow", 1);
         Member a = new Member("a");
         Member b = new Member("b");
@@ -117,7 +118,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void nextOwnerBeginsWhereTheGroupHasCommitted() {
+    void newOwnerStartsAtCommittedOffset() {
         topic = fixture.create("narrow", 1);
         Member a = new Member("a");
         for (int i = 0; i < 10; i++) {
@@ -133,7 +134,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void groupBeginsWhereItsFirstMemberAsksTo() {
+    void firstMemberDeterminesStartPosition() {
         publishToAll("old");
         RecordingSubscriber latest = RecordingSubscriber.unlimited();
         join(StartPosition.LATEST, latest);
@@ -150,7 +151,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void groupFromTheEndGetsWhatArrivesBeforeItsStartIsStored() {
+    void groupStartingAtLatestReceivesMessagesPublishedDuringJoin() {
         publishToAll("old");
         RecordingSubscriber latest = RecordingSubscriber.unlimited();
         join(StartPosition.LATEST, latest);
@@ -159,7 +160,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void partitionWithoutAnOffsetIsReadFromItsOldestMessageWhereTheGroupHasOthers() {
+    void existingGroupReadsPartitionWithoutOffsetFromEarliest() {
         publishToAll("old");
         fixture.commit("g", topic, 0, 1);
         RecordingSubscriber latest = RecordingSubscriber.unlimited();
@@ -169,7 +170,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void partitionMovesOnlyWhenItsOwnerHasSentItsLastMessage() {
+    void partitionIsReassignedOnlyAfterDeliveryToOldOwnerStops() {
         Member a = new Member("a");
         executor.runAll();
         Member b = new Member("b");
@@ -195,7 +196,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void groupsDoNotSeeEachOther() {
+    void groupsConsumeIndependently() {
         Member a = new Member("g", "a", Integer.MAX_VALUE);
         Member b = new Member("h", "a", Integer.MAX_VALUE);
         publishToAll("m");
@@ -209,7 +210,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void consumerThatSubscribesAgainFencesItsFormerSelf() {
+    void resubscribingFencesPreviousMemberWithSameId() {
         Member former = new Member("a");
         executor.runAll();
         Member present = new Member("a");
@@ -223,7 +224,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void allFormerSelvesAreFencedEvenThoseThatHaveNotYetRun() {
+    void rapidResubscriptionsFenceAllPreviousMembers() {
         Member first = new Member("a");
         Member second = new Member("a");
         Member third = new Member("a");
@@ -258,7 +259,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void groupsBeyondTheLimitAreRefusedUnlessOneIsWithoutMembers() {
+    void rejectsGroupOverLimitUnlessEmptyGroupCanBeEvicted() {
         Member first = new Member("g0", "a", 1);
         for (int i = 1; i < DeliveryFixture.GROUPS_MAX; i++) {
             new Member("g" + i, "a", 1);
@@ -272,7 +273,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void memberThatLeavesMessagesWaitingLosesItsPartitions() {
+    void stalledMemberLosesItsPartitions() {
         Member stuck = new Member("g", "stuck", 0);
         executor.runAll();
         publishToAll("m");
@@ -287,7 +288,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void memberThatTakesAMessageNowAndThenIsNotStalled() {
+    void slowMemberMakingProgressIsNotStalled() {
         Member slow = new Member("g", "slow", 0);
         publishToAll("m");
         for (int i = 0; i < 4; i++) {
@@ -303,7 +304,7 @@ class ConsumerGroupTest {
 
     /** A member does not count as stalled while it processes a slow message, as long as no other message is waiting. */
     @Test
-    void timeWithoutAnythingToTakeDoesNotCount() {
+    void stallTimerRunsOnlyWhileMessagesAreWaiting() {
         Member busy = new Member("g", "busy", 1);
         fixture.publish(topic, 0, "a long job");
         executor.runAll();
@@ -334,7 +335,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void partitionsThatComeLaterAreSharedToo() {
+    void addedPartitionsAreBalancedAcrossMembers() {
         Member a = new Member("a");
         Member b = new Member("b");
         executor.runAll();
@@ -348,7 +349,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void topicThatIsDeletedEndsItsMembersAndARecreatedOneStartsOver() {
+    void topicDeletionEndsMembersAndResetsOffsets() {
         Member a = new Member("a");
         publishToAll("m");
         fixture.commit("g", topic, 0, 1);
@@ -363,7 +364,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void memberWhoseTopicIsDeletedWhileItJoinsIsNotifiedAndNotKept() {
+    void topicDeletionDuringJoinNotifiesAndRemovesMember() {
         fixture.whileJoining(() -> {
             fixture.delete(topic);
             executor.runAll();
@@ -376,7 +377,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void committedOffsetThatRetentionHasOvertakenMeansTheOldestMessageLeft() {
+    void committedOffsetBelowLogStartResumesAtLogStart() {
         topic = fixture.create("narrow", 1);
         for (int i = 0; i < 10; i++) {
             fixture.publish(topic, 0, "m" + i);
@@ -389,7 +390,7 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void descriptionTellsWhoReadsWhatAndHowFar() {
+    void memberDescriptionIncludesClientTopicAndPositions() {
         new Member("a");
         publishToAll("m");
         MemberDescription description = fixture.subscriptions().members("g").get(0);

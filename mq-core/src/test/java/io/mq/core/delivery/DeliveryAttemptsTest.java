@@ -24,7 +24,7 @@ class DeliveryAttemptsTest {
     }
 
     @Test
-    void nextOwnerDeliversAgainWhatWasNotCommitted() {
+    void redeliveryToNewOwnerIncrementsAttempt() {
         attempts.begin(0);
         deliver(0, 10, 1);
         attempts.begin(4);
@@ -37,7 +37,7 @@ class DeliveryAttemptsTest {
     }
 
     @Test
-    void whatIsCommittedIsForgotten() {
+    void committedRangeDoesNotAffectLaterAttempts() {
         attempts.begin(0);
         deliver(0, 10, 1);
         attempts.begin(10);
@@ -45,7 +45,7 @@ class DeliveryAttemptsTest {
     }
 
     @Test
-    void ownerThatDeliveredNothingCountsForNothing() {
+    void ownerWithoutDeliveriesAddsNoAttempt() {
         attempts.begin(0);
         deliver(0, 3, 1);
         attempts.begin(0);
@@ -54,7 +54,7 @@ class DeliveryAttemptsTest {
     }
 
     @Test
-    void countOfVeryOftenRedeliveredMessagesStandsStill() {
+    void attemptCountIsCapped() {
         for (int owner = 1; owner <= 1001; owner++) {
             attempts.begin(0);
             assertThat(attempts.next(0)).isEqualTo(owner);
@@ -66,7 +66,7 @@ class DeliveryAttemptsTest {
     }
 
     @Test
-    void anyHistoryCountsLikeACounterPerOffset() {
+    void attemptsMatchPerOffsetCountersInRandomHistories() {
         Seeds.forEach(200, random -> {
             DeliveryAttempts some = new DeliveryAttempts();
             Map<Long, Integer> counters = new HashMap<>();

@@ -207,7 +207,8 @@ final class DeliveryFixture {
     }
 
     /**
-     * Simulates another node that still acts as the coordinator of all groups, and is not notified of state changes.
+     * Simulates a stale group coordinator: another node that still assigns partitions, but is not notified of state
+     * changes.
      */
     Subscriptions formerCoordinator() {
         return new Subscriptions(

@@ -86,7 +86,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void membersKeepTheirPartitionsWhoeverComesFirst() {
+    void membersKeepTheirPartitionsRegardlessOfRejoinOrder() {
         Member a = join(former, "a");
         Member b = join(former, "b");
         Member idle = join(former, "c");
@@ -98,7 +98,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void partitionOfAMemberThatDoesNotComeBackIsHandedOutAfterAWait() {
+    void partitionIsReassignedIfOwnerDoesNotRejoinInTime() {
         Member a = join(former, "a");
         join(former, "gone");
         Member rejoined = rejoin("a", a);
@@ -114,7 +114,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void claimDoesNotOutlastASeek() {
+    void seekInvalidatesClaimOfRejoiningMember() {
         Member a = join(former, "a");
         fixture.seek("g", topic, 0, 0);
 
@@ -122,7 +122,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void memberThatYieldsDoesNotEndItsNamesake() {
+    void yieldingRejoinDoesNotFenceMemberWithSameId() {
         Member stale = join(former, "a");
         Member present = join(coordinator, "a");
 
@@ -132,7 +132,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void ofTwoCoordinatorsOnlyTheLaterOnesMemberIsSentMessagesAndCommits() {
+    void memberOfStaleCoordinatorCanNeitherReadNorCommit() {
         Member stale = join(former, "a");
         RecordingSubscriber staleReader = feed(stale);
         fixture.publish(topic, 0, "first");
@@ -153,7 +153,7 @@ class GroupCoordinatorChangeTest {
     }
 
     @Test
-    void coordinatorTakesBackWhatAFormerOneGivesAwayLate() {
+    void coordinatorOverridesLateAssignmentByStaleCoordinator() {
         fixture.publish(topic, 0, "first");
         Member present = join(coordinator, "b");
 

@@ -83,7 +83,10 @@ class GroupHandoverTest {
             }
         }
 
-        /** The join may hit the member limit, because cancelled members count until their subscription next runs. */
+        /**
+         * Joins the group, or returns empty if the group is full. Cancelled members can fill it too, because they count
+         * until the executor has processed the cancellation.
+         */
         private Optional<Member> tryJoin(String id) {
             Member member = new Member();
             try {
@@ -157,7 +160,7 @@ class GroupHandoverTest {
     }
 
     @Test
-    void partitionNeverHasTwoOwnersAndNothingUncommittedIsLeftOut() {
+    void partitionNeverHasTwoOwnersAndNoMessageIsSkipped() {
         Seeds.forEach(150, random -> {
             GroupScenario scenario = new GroupScenario(random);
             scenario.run();
@@ -166,7 +169,7 @@ class GroupHandoverTest {
                 long end = scenario.fixture.log(scenario.topic, partition).end();
                 assertThat(IntStream.range(0, (int) end)
                                 .filter(o -> !scenario.deliveries.containsKey(number + ":" + o)))
-                        .as("offsets of partition %d that nobody was sent", partition)
+                        .as("offsets of partition %d that were never delivered", partition)
                         .isEmpty();
             }
             assertThat(scenario.fixture.subscriptions().count()).isEqualTo(1);

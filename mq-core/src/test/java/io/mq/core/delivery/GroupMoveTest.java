@@ -51,7 +51,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void memberIsSentAgainWhatLiesBehindTheNewOffset() {
+    void backwardSeekRedeliversFromNewOffset() {
         seek(3);
         take(10);
         assertThat(subscriber.payloads()).containsExactly("a", "b", "c", "d", "e", "d", "e");
@@ -62,7 +62,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void memberSkipsWhatLiesBeforeTheNewOffset() {
+    void forwardSeekSkipsToNewOffset() {
         fixture.publish(topic, 0, "f", "g", "h");
         seek(7);
         take(10);
@@ -70,7 +70,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void otherPartitionsGoOnWhereTheyWere() {
+    void seekDoesNotAffectOtherPartitions() {
         fixture.publish(topic, 1, "x");
         take(1);
         seek(4);
@@ -79,7 +79,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void otherGroupsAreNotMoved() {
+    void seekDoesNotAffectOtherGroups() {
         RecordingSubscriber other = RecordingSubscriber.unlimited();
         fixture.join("other", "c1", topic, other);
         executor.runAll();
@@ -99,7 +99,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void secondSeekBeforeTheFirstIsCarriedOutWins() {
+    void laterSeekOverridesPendingSeek() {
         fixture.seek("g", topic, 0, 0);
         fixture.seek("g", topic, 0, 4);
         executor.runAll();
@@ -108,7 +108,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void commitOfWhatWasSentBeforeIsRefusedUntilItIsSentAgain() {
+    void commitAfterSeekIsFencedUntilOffsetIsRedelivered() {
         seek(1);
         assertThat(refusalOfCommit(5)).isEqualTo(Reason.COMMIT_FENCED);
         assertThat(refusalOfCommit(2)).isEqualTo(Reason.COMMIT_FENCED);
@@ -121,13 +121,13 @@ class GroupMoveTest {
     }
 
     @Test
-    void commitIsRefusedAlsoBeforeTheMemberHasLearnedOfTheSeek() {
+    void commitIsFencedBeforeMemberProcessesSeek() {
         fixture.seek("g", topic, 0, 1);
         assertThat(refusalOfCommit(5)).isEqualTo(Reason.COMMIT_FENCED);
     }
 
     @Test
-    void commitIsRefusedAlsoWhenTheMemberIsGone() {
+    void commitStaysFencedAfterMemberLeaves() {
         seek(1);
         take(1);
         assertCommitIsTaken(2);
@@ -138,7 +138,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void refusalSaysWhatMayBeCommitted() {
+    void fencedCommitErrorReportsHighestAllowedOffset() {
         seek(1);
         take(2);
         BrokerException refusal = catchThrowableOfType(
@@ -148,7 +148,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void commitOfWhatCameAfterwardsAndSeeksToTheEndAreNotFenced() {
+    void commitIsNotFencedBeyondOldLogEndOrAfterSeekToEnd() {
         seek(1);
         assertCommitIsTaken(6);
         seek(5);
@@ -156,7 +156,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void commitsOfOtherGroupsAndPartitionsAreTaken() {
+    void commitsOfOtherGroupsAndPartitionsAreNotFenced() {
         seek(1);
         assertThatCode(() -> {
                     fixture.subscriptions().requireNotFenced("other", topic.partition(0), 5);
@@ -166,7 +166,7 @@ class GroupMoveTest {
     }
 
     @Test
-    void fenceGoesWithItsTopic() {
+    void topicDeletionRemovesFence() {
         seek(1);
         fixture.delete(topic);
         assertCommitIsTaken(5);

@@ -51,7 +51,7 @@ class SocketRunTest {
     }
 
     @Test
-    void newMessageIsSentByTheSocketAlone() {
+    void cachedMessageIsSentOnSocketThreadWithoutPool() {
         forbidReads();
         publish(1);
         assertThat(pool.isIdle()).isTrue();
@@ -64,7 +64,7 @@ class SocketRunTest {
     }
 
     @Test
-    void whatIsNoLongerInMemoryIsReadByThePool() {
+    void uncachedMessageIsReadInPool() {
         fixture.publish(topic, 0, "x".repeat(TAIL_BYTES_MAX));
         forbidReads();
         socket.runAll();
@@ -75,7 +75,7 @@ class SocketRunTest {
     }
 
     @Test
-    void filteringIsLeftToThePoolWhereOthersGetTheirTurn() {
+    void filteringRunsInPoolAndYieldsPeriodically() {
         subscription.cancel();
         fixture.apply(new ConfigureGroupCommand("g", Optional.empty(), GroupSettings.DEFAULTS.withFilter("FALSE"), 0));
         Subscription filtered = fixture.join("g", "a", topic, subscriber);
@@ -92,7 +92,7 @@ class SocketRunTest {
     }
 
     @Test
-    void whoIsFarBehindIsLeftToThePool() {
+    void laggingSubscriptionContinuesInPool() {
         publish(200);
         socket.runAll();
         assertThat(subscriber.offsets()).hasSizeLessThan(200);
@@ -102,7 +102,7 @@ class SocketRunTest {
     }
 
     @Test
-    void changesOfTheAssignmentAreThePools() {
+    void assignmentChangesRunInPool() {
         fixture.alter(topic, 2);
         assertThat(socket.isIdle()).isTrue();
         pool.runAll();
@@ -112,7 +112,7 @@ class SocketRunTest {
     }
 
     @Test
-    void changeThatComesWhileTheSocketIsDueIsMadeBeforeAnythingIsSent() {
+    void cancellationTakesEffectBeforePendingSend() {
         publish(1);
         subscription.cancel();
         socket.runAll();
@@ -122,7 +122,7 @@ class SocketRunTest {
     }
 
     @Test
-    void subscriberThatIsNotReadyIsSentNothingAndGoesOnWhenItIs() {
+    void deliveryPausesUntilSubscriberIsReady() {
         RecordingSubscriber slow = new RecordingSubscriber(0).on(socket);
         Subscription its = fixture.read(topic, slow);
         pool.runAll();
@@ -138,7 +138,7 @@ class SocketRunTest {
     }
 
     @Test
-    void socketThatIsGoneLeavesItToThePool() {
+    void fallsBackToPoolWhenSocketThreadRejectsTask() {
         subscriber.on(task -> {
             throw new RejectedExecutionException();
         });

@@ -12,7 +12,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A log with offsets 5 to 40, one millisecond apart. */
+/** Tests start positions in a log that holds offsets 5 to 39. The messages were appended one millisecond apart. */
 class StartPositionTest {
 
     private SegmentLog log;
@@ -28,17 +28,17 @@ class StartPositionTest {
     }
 
     @Test
-    void earliestIsTheOldestMessageThatIsKept() throws IOException {
+    void earliestResolvesToLogStart() throws IOException {
         assertThat(StartPosition.EARLIEST.resolve(log)).isEqualTo(5);
     }
 
     @Test
-    void latestIsTheNextMessageThatArrives() throws IOException {
+    void latestResolvesToLogEnd() throws IOException {
         assertThat(StartPosition.LATEST.resolve(log)).isEqualTo(40);
     }
 
     @Test
-    void offsetIsTakenWithinTheLog() throws IOException {
+    void offsetIsClampedToLogRange() throws IOException {
         assertThat(new AtOffset(17).resolve(log)).isEqualTo(17);
         assertThat(new AtOffset(3).resolve(log)).isEqualTo(5);
         assertThat(new AtOffset(-1).resolve(log)).isEqualTo(5);
@@ -46,7 +46,7 @@ class StartPositionTest {
     }
 
     @Test
-    void timeIsThatOfTheFirstMessageThenOrLater() throws IOException {
+    void timeResolvesToFirstMessageAtOrAfterIt() throws IOException {
         assertThat(at(Instant.ofEpochMilli(TIME + 17))).isEqualTo(17);
         assertThat(at(Instant.ofEpochMilli(TIME + 17).plusNanos(1))).isEqualTo(17);
         assertThat(at(Instant.EPOCH)).isEqualTo(5);

@@ -35,7 +35,7 @@ class StickyAssignorTest {
     }
 
     @Test
-    void nobodyOwnsAnythingInAGroupWithoutMembers() {
+    void emptyGroupHasEmptyAssignment() {
         assertThat(StickyAssignor.balance(List.<String>of(), 4, Map.of(0, "gone")))
                 .isEmpty();
     }
@@ -59,21 +59,21 @@ class StickyAssignorTest {
     }
 
     @Test
-    void partitionsOfALeavingMemberAreDealtOutAndNoOthersMove() {
+    void onlyPartitionsOfLeavingMemberAreReassigned() {
         Map<Integer, String> present = Map.of(0, "a", 1, "a", 2, "gone", 3, "b", 4, "b", 5, "gone");
         Map<Integer, String> owners = StickyAssignor.balance(List.of("a", "b"), 6, present);
         assertThat(owners).isEqualTo(Map.of(0, "a", 1, "a", 2, "a", 3, "b", 4, "b", 5, "b"));
     }
 
     @Test
-    void newPartitionsAreDealtOutAndNoOthersMove() {
+    void addedPartitionsAreAssignedWithoutMovingOthers() {
         Map<Integer, String> owners = StickyAssignor.balance(List.of("a", "b"), 5, Map.of(0, "b", 1, "a"));
         assertThat(owners).containsEntry(0, "b").containsEntry(1, "a");
         assertBalanced(List.of("a", "b"), owners, 5);
     }
 
     @Test
-    void balancedGroupIsLeftAsItIs() {
+    void balancedAssignmentIsUnchanged() {
         Map<Integer, String> present = Map.of(0, "b", 1, "a", 2, "b");
         assertThat(StickyAssignor.balance(List.of("a", "b"), 3, present)).isEqualTo(present);
     }
@@ -97,7 +97,7 @@ class StickyAssignorTest {
     }
 
     @Test
-    void anyHistoryKeepsGroupsBalancedWithAsFewMovesAsPossible() {
+    void randomChangesKeepAssignmentBalancedWithMinimalMoves() {
         Seeds.forEach(300, random -> {
             List<String> members = new ArrayList<>();
             Map<Integer, String> owners = new HashMap<>();

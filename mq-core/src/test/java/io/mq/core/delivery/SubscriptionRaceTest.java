@@ -20,14 +20,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Races appends, readiness changes and the ends of delivery runs on separate threads. */
+/**
+ * Tests races between threads: a message is appended, or a subscriber becomes ready, just as the subscription goes
+ * idle.
+ */
 @Tag("slow")
 class SubscriptionRaceTest {
 
     private static final int MESSAGES = 2000;
     private static final int SUBSCRIBERS = 4;
 
-    /** The tail cache holds only a few of the messages. */
+    /** Small enough that only a few messages fit into the tail cache, so that lagging subscribers read from disk. */
     private static final int TAIL_BYTES_MAX = 20_000;
 
     private static final int PING_PONGS = 20_000;
@@ -52,9 +55,12 @@ class SubscriptionRaceTest {
         }
     }
 
-    /** Only some subscribers have a socket thread, and only some messages are still cached. */
+    /**
+     * Covers sending from both the socket thread and the pool: only some subscribers have a socket thread, and only
+     * some messages are still cached.
+     */
     @Test
-    void noWakeUpIsLostBetweenGrowthAndReadiness() {
+    void noWakeUpIsLostWhenAppendsRaceWithCreditGrants() {
         Seeds.forEach(8, random -> {
             ExecutorService pool = Executors.newFixedThreadPool(3);
             ExecutorService socket = Executors.newSingleThreadExecutor();
@@ -127,9 +133,12 @@ class SubscriptionRaceTest {
         }
     }
 
-    /** Each message is published only after the previous one is delivered, so no later wake-up can hide a lost one. */
+    /**
+     * Publishes each message only after the previous one has been delivered. Otherwise the next append would wake the
+     * reader and hide a lost wake-up.
+     */
     @Test
-    void growthIsNoticedWheneverItComesWhileAReaderReachesTheEnd() {
+    void noWakeUpIsLostWhenAppendRacesWithReaderReachingLogEnd() {
         Seeds.forEach(1, random -> {
             ExecutorService pool = Executors.newSingleThreadExecutor();
             try {
@@ -169,8 +178,8 @@ class SubscriptionRaceTest {
     }
 
     /**
-     * Busy-waits for a fast reaction, but yields after a while. On a loaded host, the other thread may be waiting for
-     * this core.
+     * One iteration of a busy-wait loop. It spins at first, to react quickly. Later it yields, because on a loaded host
+     * the awaited thread may need this core.
      */
     @SuppressWarnings("ThreadPriorityCheck") // The yield only speeds up the test. Correctness does not depend on it.
     private static void spin(int spinsSoFar) {
@@ -211,11 +220,11 @@ class SubscriptionRaceTest {
                         },
                         () -> fixture.delete(topic));
                 assertThat(soon(() -> isRefused.get() || subscriber.end() != null))
-                        .as("whether subscriber %d is refused or told", i)
+                        .as("whether subscriber %d is rejected or notified", i)
                         .isTrue();
                 assertThat(soon(() -> fixture.subscriptions().count() == 0
                                 && fixture.subscriptions().groupsWithMembers().isEmpty()))
-                        .as("whether nothing of subscriber %d is left", i)
+                        .as("whether subscriber %d is fully removed", i)
                         .isTrue();
             }
         } finally {
@@ -224,17 +233,17 @@ class SubscriptionRaceTest {
     }
 
     @Test
-    void readerOfATopicThatIsDeletedMeanwhileIsRefusedOrNotified() {
+    void subscriptionRacingWithTopicDeletionIsRejectedOrEnded() {
         subscribeDuringADeletion(DeliveryFixture::read);
     }
 
     @Test
-    void memberInATopicThatIsDeletedMeanwhileIsRefusedOrNotifiedAndNotKept() {
+    void joinRacingWithTopicDeletionIsRejectedOrEndedWithoutLeak() {
         subscribeDuringADeletion((fixture, topic, subscriber) -> fixture.join("g", "c", topic, subscriber));
     }
 
     @Test
-    void subscriberOfATopicThatGrowsMeanwhileGetsItsNewPartition() {
+    void subscriberReceivesPartitionAddedWhileSubscribing() {
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             DeliveryFixture fixture = new DeliveryFixture(pool);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a single reader without a group, whose delivery runs execute sequentially. */
+/** Tests subscriptions without a group. A manual executor runs their tasks one at a time. */
 class SubscriptionTest {
 
     private final ManualExecutor executor = new ManualExecutor();
@@ -62,7 +62,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void whatIsThereIsDeliveredInOrderAndThenWhatArrives() {
+    void deliversExistingThenNewMessagesInOrder() {
         publish("a", "b");
         read(subscriber);
         executor.runAll();
@@ -76,7 +76,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void subscriberThatTakesLittleIsSentSomethingOfEachPartition() {
+    void subscriberWithLittleCreditReceivesPartitionsRoundRobin() {
         Topic three = fixture.create("three", 3);
         for (int partition = 0; partition < 3; partition++) {
             fixture.publish(three, partition, numbered(10));
@@ -92,8 +92,8 @@ class SubscriptionTest {
     }
 
     /**
-     * A subscriber that reports that it is not ready, and then becomes ready and resumes its subscription before that
-     * delivery run has ended.
+     * A subscriber that becomes ready at the worst moment. Its first {@code isReady} call resumes the subscription but
+     * still returns false, so the wake-up arrives while the subscription is running.
      */
     private static final class ReadyTooLate implements MessageSubscriber {
 
@@ -121,7 +121,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void subscriberThatBecomesReadyDuringARunGetsAnother() {
+    void resumeWhileSubscriptionIsRunningIsNotLost() {
         publish("a");
         ReadyTooLate late = new ReadyTooLate();
         late.subscription.set(read(late));
@@ -142,7 +142,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void readerFromTheEndGetsWhatArrivesBeforeItsFirstRun() {
+    void readerStartingAtLatestReceivesMessagesPublishedRightAfterSubscribe() {
         publish("old");
         fixture.read(topic, StartPosition.LATEST, subscriber);
         publish("new");
@@ -151,7 +151,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void messageIsNeverDeliveredBeforeItsTimeAsFarAsMetricsTell() {
+    void deliveryDelayMetricIsNeverNegative() {
         publish("a");
         fixture.turnClock(Duration.ofHours(-1));
         read(subscriber);
@@ -160,7 +160,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void nothingIsDeliveredBeyondTheCreditAndAllOfItWithMore() {
+    void deliveryStopsWithoutCreditAndResumesWithNewCredit() {
         RecordingSubscriber slow = new RecordingSubscriber(3);
         fixture.publish(topic, 0, numbered(10));
         Subscription subscription = read(slow);
@@ -178,7 +178,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void subscriberThatIsNotReadyCostsNoReads() {
+    void diskIsNotReadWhileSubscriberIsNotReady() {
         RecordingSubscriber slow = new RecordingSubscriber(0);
         Subscription subscription = read(slow);
         AtomicInteger reads = new AtomicInteger();
@@ -196,7 +196,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void idleReaderWaitsInNoRun() {
+    void idleReaderHoldsNoThread() {
         read(subscriber);
         executor.runAll();
         assertThat(fixture.context().waiters().partitions()).isEqualTo(1);
@@ -204,7 +204,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void longBacklogLetsOthersHaveTheThreadInBetween() {
+    void readerWithLargeBacklogYieldsThreadToOtherReaders() {
         RecordingSubscriber second = RecordingSubscriber.unlimited();
         fixture.publish(topic, 0, numbered(5000));
         read(subscriber);
@@ -229,7 +229,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void cancelledSubscriptionIsSilent() {
+    void cancelledSubscriptionGetsNoCallbacks() {
         Subscription subscription = read(subscriber);
         publish("a");
         subscription.cancel();
@@ -243,7 +243,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void subscriptionThatEndsWhileItWaitsLeavesNothingBehind() {
+    void cancellingIdleSubscriptionRemovesItsAppendWaiter() {
         Subscription subscription = read(subscriber);
         executor.runAll();
         assertThat(fixture.context().waiters().partitions()).isEqualTo(1);
@@ -253,7 +253,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void topicThatIsDeletedEndsItsReaders() {
+    void topicDeletionEndsSubscriptions() {
         read(subscriber);
         executor.runAll();
         fixture.delete(topic);
@@ -264,7 +264,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void readerWhoseTopicIsDeletedWhileItSubscribesIsNotified() {
+    void topicDeletionDuringSubscribeNotifiesReader() {
         AtomicReference<Runnable> deletion = new AtomicReference<>(() -> {});
         DeliveryFixture other = new DeliveryFixture(task -> {
             deletion.getAndSet(() -> {}).run();
@@ -282,7 +282,7 @@ class SubscriptionTest {
 
     /** A delivery run must terminate if its topic's files are deleted while it is in progress. */
     @Test
-    void readerWhoseLogIsDeletedInTheMiddleOfARunStops() throws Exception {
+    void readerStopsIfLogIsDeletedDuringDelivery() throws Exception {
         fixture.publish(topic, 0, "x".repeat(60_000));
         fixture.publish(topic, 0, "x".repeat(60_000));
         Subscriber deleting = new MessageSubscriber() {
@@ -309,7 +309,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void readerThatRetentionOvertakesGoesOnWithTheOldestMessageLeft() {
+    void readerOvertakenByRetentionResumesAtLogStart() {
         RecordingSubscriber slow = new RecordingSubscriber(2);
         publish(numbered(10));
         Subscription subscription = read(slow);
@@ -322,7 +322,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void readerOfAWholeTopicGetsPartitionsThatComeLaterFromTheirBeginning() {
+    void wholeTopicReaderReadsAddedPartitionsFromBeginning() {
         publish("old");
         fixture.read(topic, StartPosition.LATEST, subscriber);
         executor.runAll();
@@ -363,7 +363,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void diskThatCannotBeReadEndsTheReader() {
+    void diskReadErrorEndsSubscription() {
         publish("a");
         fixture.disk().setWatcher((file, bytesMax) -> {
             throw new IOException("Input/output error");
@@ -395,9 +395,12 @@ class SubscriptionTest {
         }
     }
 
-    /** A call may be closed before the protocol layer has cancelled its subscription. */
+    /**
+     * A real subscriber can throw like this if its call is closed before the protocol layer has cancelled the
+     * subscription.
+     */
     @Test
-    void subscriberThatThrowsIsGoneAndLeavesNothingBehind() {
+    void throwingSubscriberIsEndedAndRemoved() {
         publish("a");
         ThrowingSubscriber throwing = new ThrowingSubscriber();
         read(throwing);
@@ -439,7 +442,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void endOfAllEndsEveryoneAndLaterSubscribersToo() {
+    void endAllEndsSubscriptionsAndRejectsNewOnes() {
         read(subscriber);
         BrokerException reason = BrokerException.of(Reason.SHUTTING_DOWN, "going down");
         fixture.subscriptions().endAll(reason);

@@ -58,7 +58,7 @@ class FilterTest {
                 "NOT count = 8",
                 "none = 1 OR TRUE"
             })
-    void isTrue(String filter) {
+    void evaluatesToTrue(String filter) {
         assertThat(matches(filter)).isTrue();
         assertThat(matches("NOT (" + filter + ")")).isFalse();
     }
@@ -74,7 +74,7 @@ class FilterTest {
                 "region NOT BETWEEN 1 AND 2",
                 "NOT FALSE AND FALSE"
             })
-    void isFalse(String filter) {
+    void evaluatesToFalse(String filter) {
         assertThat(matches(filter)).isFalse();
         assertThat(matches("NOT (" + filter + ")")).isTrue();
     }
@@ -95,7 +95,7 @@ class FilterTest {
                 "count / 0 = 1",
                 "region * 2 = 1"
             })
-    void isUnknown(String filter) {
+    void evaluatesToUnknown(String filter) {
         assertThat(matches(filter)).isFalse();
         assertThat(matches("NOT (" + filter + ")")).isFalse();
     }
@@ -132,14 +132,14 @@ class FilterTest {
     }
 
     @Test
-    void filtersAreEqualByTheirTextAndBlankIsAll() {
+    void filtersAreComparedByTextAndBlankFilterMatchesAll() {
         assertThat(Filter.parse("a")).isEqualTo(Filter.parse("a")).isNotEqualTo(Filter.ALL);
         assertThat(Filter.parse(" \n").isAll()).isTrue();
         assertThat(matches("")).isTrue();
     }
 
     @Test
-    void lengthAndDepthAreBoundedAndChainsAreNotDeep() {
+    void lengthAndNestingAreLimitedButLongOperatorChainsAreAllowed() {
         assertThatThrownBy(() -> matches("a".repeat(4097))).hasMessageContaining("at most 4096");
         for (String nesting : new String[] {"(", "NOT ", "-"}) {
             assertThatThrownBy(() -> matches(nesting.repeat(1000) + "a")).hasMessageContaining("32 deep");
@@ -148,7 +148,7 @@ class FilterTest {
     }
 
     @Test
-    void manyWildcardsComeToAnEnd() {
+    void manyWildcardsCauseNoCatastrophicBacktracking() {
         LikePattern pattern = new LikePattern("%a".repeat(120) + "b", LikePattern.NO_ESCAPE);
         assertThat(pattern.matches("a".repeat(65_000))).isFalse();
         assertThat(pattern.matches("a".repeat(119) + "b")).isFalse();
@@ -168,7 +168,7 @@ class FilterTest {
     }
 
     @Test
-    void anyTextIsRefusedOrAnswers() {
+    void randomInputIsRejectedOrEvaluatesConsistently() {
         Random random = new Random(2);
         String[] words =
                 "count region none key 0 1.5 0x 'a' ' \" ( ) , = < - / NOT AND OR IN IS NULL LIKE TRUE".split(" ");

@@ -23,7 +23,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void requestLargerThanTheLimitIsGrantedAlone() {
+    void requestOverLimitIsGrantedOnlyWhenAccountIsEmpty() {
         account.charge(1);
         Reservation large = account.reserve(500);
         assertThat(large.isGranted()).isFalse();
@@ -35,7 +35,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void smallRequestsDoNotOvertakeALargeOneThatWaits() {
+    void smallRequestsDoNotOvertakeWaitingLargeRequest() {
         Reservation held = account.reserve(60);
         Reservation large = account.reserve(90);
         Reservation small = account.reserve(20);
@@ -79,7 +79,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void lowerLimitLeavesTheRestToOthers() {
+    void lowerLimitAppliesOnlyToItsOwnRequest() {
         account.charge(70);
 
         assertThat(account.tryAcquire(10, 75)).isFalse();
@@ -105,7 +105,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void refusalNamesTheShareAndItsLimit() {
+    void rejectionErrorIncludesShareAndLimit() {
         BrokerException refusal = account.refusal();
 
         assertThat(refusal.reason()).isEqualTo(Reason.BROKER_BUSY);

@@ -57,7 +57,7 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void settingsThatDoNotFitAreKeptWithAWarningThatNamesASufficientHeap() {
+    void oversizedSettingsProduceWarningWithRequiredHeapSize() {
         Map<String, String> settings = Map.of("mq.limits.message-bytes-max", "128MiB");
 
         assertThat(limits(SMALL_HEAP, settings).warning().orElseThrow()).contains("128 MiB", "234 MiB", "-Xmx1043m");

@@ -36,7 +36,7 @@ class ReadPoolTest {
     }
 
     @Test
-    void largeReadsTakeTurnsWhileSmallReadsPassThem() {
+    void largeReadsWaitForMemoryWithoutBlockingSmallReads() {
         List<CompletableFuture<Void>> large =
                 Stream.generate(() -> read(BATCH_BYTES, mayEnd::join)).limit(10).toList();
         await().atMost(SOON).until(() -> memory.waiting() == 9);
@@ -60,7 +60,7 @@ class ReadPoolTest {
     }
 
     @Test
-    void otherThreadsNeverWait() {
+    void threadsOutsidePoolNeverWaitForMemory() {
         memory.charge(memory.limit());
 
         ReadPool.admit(BATCH_BYTES);

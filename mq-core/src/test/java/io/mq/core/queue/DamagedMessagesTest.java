@@ -74,12 +74,12 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     /**
-     * @param shift the position of the flipped byte relative to the payload. The tested values damage the payload, the
-     *     offset field of the batch header, and the header's length field.
+     * @param shift the position of the corrupted byte relative to the start of the payload. 1 is in the payload, -70 in
+     *     the batch header's offset field, and -85 in the header's length field.
      */
     @ParameterizedTest
     @ValueSource(ints = {1, -70, -85})
-    void soundMessagesFlowAndTheDamagedOneIsNamedAndCanBeSkipped(int shift) throws IOException {
+    void damagedMessageIsReportedAndSkippableWhileOthersAreDelivered(int shift) throws IOException {
         IntStream.range(0, 10).forEach(i -> publish(record("<job " + i + ">")));
         flip(TOPIC, "0", content -> content.indexOf("<job 5>") + shift);
 
@@ -106,7 +106,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void streamGoesOnPastABatchThatWasDamagedAfterTheQueueHadReadIt() throws IOException {
+    void streamContinuesPastBatchDamagedAfterReadAhead() throws IOException {
         publish(record("first"));
         publish(3, i -> record("<batch>"));
         publish(record("last"));
@@ -157,7 +157,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void retentionWaitsOnlyForADamagedMessageThatAConsumerHasSetAside() throws IOException {
+    void damagedMessageBlocksRetentionOnlyIfParkedByConsumer() throws IOException {
         publish(record("<parked>"));
         settle(receive(1), Action.PARK);
         publish(record("<untouched>"));
@@ -188,7 +188,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void fetchEndsBeforeADamagedBatchAndThenNamesItsOffsets() throws IOException {
+    void fetchStopsBeforeDamagedBatchAndNextFetchReportsItsOffsets() throws IOException {
         publish(record("first"));
         publish(3, i -> record("<batch>"));
         publish(record("last"));
@@ -200,7 +200,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void keptMessageIsNamedIfNoGroupHasASoundCopy() throws IOException {
+    void readingKeptMessageFailsIfAllCopiesAreDamaged() throws IOException {
         publish(record("<both>"), record("<one>"));
         settle(receive(2), Action.PARK);
         settle(TOPIC, "other", receive(TOPIC, "other", 1), Action.PARK);
@@ -215,7 +215,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void damagedDeadLetterHidesNoOther() throws IOException {
+    void damagedDeadLetterDoesNotAffectOtherDeadLetters() throws IOException {
         publish(record("<dead>"), record("sound"));
         settle(receive(1), Action.REJECT);
         settle(receive(1), Action.REJECT);
@@ -230,7 +230,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void damagedDeadLetterOfARedrivenMessageIsDeletedOnlyOnceThatIsSkipped() throws IOException {
+    void damagedRedrivenMessageBlocksDeadLetterTopicDeletionUntilSkipped() throws IOException {
         publish(record("<dead>"));
         settle(receive(1), Action.REJECT);
         redrive(RedriveRequest.Action.START);
@@ -245,7 +245,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void dueMessagesJoinPastADamagedOneWhichIsNamedAndCanBeCancelled() throws IOException {
+    void damagedScheduledMessageIsReportedAndCancellableWhileOthersAreAppended() throws IOException {
         assertThat(receive(1)).isEmpty();
         publish(IN_A_MINUTE, List.of(record("before")));
         String id =
@@ -263,7 +263,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void messagesWhoseDueTimesAreDamagedJoinLateAndHoldUpNoOthers() throws IOException {
+    void damagedDueTimesDelayOnlyTheAffectedMessages() throws IOException {
         List<Record> overOnePage = Collections.nCopies(1025, record("m"));
         publish(new Due.After(Duration.ofSeconds(1)), overOnePage);
         await().until(() -> queues().state()

@@ -39,7 +39,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void deadLetterTellsAllOutlivesItsTimeToLiveAndComesBackAsItWas() {
+    void deadLetterHasFailureHeadersIgnoresTtlAndIsRedrivenUnchanged() {
         Record message = Expiry.withTtl(record("k", "pay", new Header("h", "v")), Duration.ofSeconds(5));
         publish(message);
         settle(receive(1), Action.REJECT);
@@ -73,7 +73,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void searchGoesPageByPage() {
+    void searchResultsArePaginated() {
         publish(30, i -> record("grüße " + i));
         settle(receive(30), Action.REJECT);
 
@@ -134,7 +134,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void editKeepsAnOriginalThatRetentionHasMoved() throws IOException {
+    void editPreservesOriginalCopiedToSideLog() throws IOException {
         publish(record("wrong"));
         settle(receive(1), Action.PARK);
         outliveRetention();
@@ -147,7 +147,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void originalOutlastsRetentionAndFurtherEdits() throws IOException {
+    void originalContentSurvivesRetentionAndFurtherEdits() throws IOException {
         publish(record("wrong"));
         settle(receive(1), Action.PARK);
         edit("better");
@@ -164,7 +164,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void originalOutlastsASecondDeathAndItsFirstDeadLetter() {
+    void originalContentSurvivesDeadLetterRetentionAndSecondRejection() {
         publish(record("wrong"));
         settle(receive(1), Action.REJECT);
         edit("no better");
@@ -180,7 +180,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void editedDeadMessageGoesWithItsDeadLetter() {
+    void editedDeadMessageIsDroppedWhenRetentionDeletesItsDeadLetter() {
         publish(record("wrong"));
         settle(receive(1), Action.REJECT);
         edit("right");
@@ -192,7 +192,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void deadLetterThatIsRedrivenBetweenItsSelectionAndItsDiscardStays() {
+    void discardIgnoresMessageRedrivenAfterSelection() {
         publish(record("healthy"));
         settle(receive(1), Action.REJECT);
         List<MessagePlace> selected = List.of(new MessagePlace(0, 0));
@@ -206,7 +206,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void redriveKeepsItsPaceAndCanBeStoppedResumedAndCancelled() throws IOException {
+    void redriveIsRateLimitedAndCanBeStoppedResumedAndCancelled() throws IOException {
         publish(50, i -> record("m" + i));
         settle(receive(50), Action.REJECT);
 
@@ -235,8 +235,8 @@ class DeadLettersTest extends QueueFixture {
     }
 
     /**
-     * Advances the clock in steps of 100 ms, and returns the number of redriven messages. A resume request after each
-     * step makes every partition read the clock.
+     * Advances the clock in steps of 100 ms, and returns the number of redriven messages. After each step, a resume
+     * request makes every partition redrive the messages that have become due.
      */
     private long redrivenAfterTenths(int tenthsOfSeconds) {
         for (int i = 0; i < tenthsOfSeconds; i++) {
@@ -247,7 +247,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void redriveLosesNoFractionsOfItsPace() {
+    void redriveRateAccumulatesNoRoundingError() {
         publish(50, i -> record("m"));
         settle(receive(50), Action.REJECT);
 
@@ -256,7 +256,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void partitionsShareTheRedrivesPace() {
+    void redriveRateIsSharedAcrossPartitions() {
         fixture.broker().topics().alter(TOPIC, 4, TopicConfig.DEFAULTS).join();
         for (int partition = 0; partition < 4; partition++) {
             RecordBatch batch = RecordBatch.of(Collections.nCopies(partition == 0 ? 9 : 3, record("m")));
@@ -276,7 +276,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void addingToARedriveDoesNotHurryIt() {
+    void addingToRedriveDoesNotBypassRateLimit() {
         publish(50, i -> record("m"));
         settle(receive(50), Action.REJECT);
         redriveAll(10);
@@ -285,7 +285,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void redrivenMessageOutlastsTheRetentionOfTopicAndDeadLetters() {
+    void redrivenMessageSurvivesRetentionOfSourceAndDeadLetterTopics() {
         publish(record("again"), record("forgotten"));
         settle(receive(2), Action.REJECT);
         queues().operations()
@@ -304,7 +304,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void deletingTheDeadLettersForgetsTheDeadAndLaterOnesGetANewTopic() {
+    void deletingDeadLetterTopicDropsDeadMessagesAndNextRejectRecreatesIt() {
         publish(record("a"), record("b"));
         settle(receive(1), Action.REJECT);
 
@@ -316,7 +316,7 @@ class DeadLettersTest extends QueueFixture {
     }
 
     @Test
-    void deadLetterTopicThatLiesElsewhereGetsAPartitionInEachShardOfItsTopic() {
+    void deadLetterTopicGetsPartitionInEachShardOfSourceTopic() {
         for (int partitions = 1; partitions < 8; partitions++) {
             Topic origin = new Topic(1, TOPIC, partitions, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 3);
             Topic deadLetters =

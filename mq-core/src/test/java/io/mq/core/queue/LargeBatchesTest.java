@@ -46,12 +46,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Leasing a few messages from a batch must not allocate an object per record, or read the whole batch each time. */
 @Tag("slow")
 class LargeBatchesTest extends QueueFixture {
-    /** The batch is just under 1 MiB. One object per record would take 6 MB. */
+    /**
+     * The number of records in the test batch, which makes it just under 1 MiB. Allocating one object per record would
+     * take 6 MB.
+     */
     private static final int COUNT = 100_000;
 
     private static final int STEPS = 40;
 
-    /** Reading the batch in each step would allocate 40 MiB. */
+    /**
+     * The allocation limit for all steps together. Code that read the whole batch in each step would allocate 40 MiB
+     * and fail the test.
+     */
     private static final long ALLOCATED_BYTES_MAX = 24 << 20;
 
     private void publish(int partition, Compression compression, int count, IntFunction<Record> records) {
@@ -139,7 +145,7 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void subscriberWithLittleCreditHasTheBatchReadOnce() {
+    void batchIsReadOnceForSubscriberWithLittleCredit() {
         publishNumbers(Compression.LZ4);
         RecordingSubscriber subscriber = new RecordingSubscriber(1);
         Subscription subscription = fixture.broker()
@@ -161,7 +167,7 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void queueThatTakesTurnsInSeveralBatchesReadsEachOnce() {
+    void queueAlternatingBetweenPartitionsReadsEachBatchOnce() {
         int partitions = 6;
         fixture.broker().topics().delete(TOPIC).join();
         fixture.create(TOPIC, partitions);
@@ -190,7 +196,7 @@ class LargeBatchesTest extends QueueFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "ZSTD"})
-    void readersOfALargeBatchWaitForMemoryAndOthersPassThem(Compression compression) throws IOException {
+    void largeReadsWaitForMemoryWithoutBlockingSmallReads(Compression compression) throws IOException {
         fixture.set("mq.limits.message-bytes-max", "4MiB")
                 .set("mq.journal.file-bytes", "16MiB")
                 .restart();
@@ -217,7 +223,7 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void headersCountTowardsTheBytesOfAnAnswer() {
+    void headersCountTowardsResponseSizeLimit() {
         List<Record.Header> headers = Collections.nCopies(1_000, new Record.Header("", ""));
         publish(0, Compression.NONE, 100, i -> new Record(Optional.empty(), Records.bytes(""), headers));
 
@@ -226,7 +232,7 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void storedRecordWithTooManyHeadersIsDeliveredWithItsLastOnes() {
+    void recordWithTooManyHeadersIsDeliveredWithOnlyItsLastHeaders() {
         Record.Header last = new Record.Header("last", "1");
         List<Record.Header> headers = new ArrayList<>(Collections.nCopies(149_999, new Record.Header("", "")));
         headers.add(last);
@@ -249,7 +255,7 @@ class LargeBatchesTest extends QueueFixture {
     }
 
     @Test
-    void fetchOfBatchesReturnsAllHeadersAndNoExpiredRecordHoweverManyItHas() {
+    void batchFetchKeepsAllHeadersAndAppliesTtlDespiteHugeHeaderCount() {
         List<Record.Header> headers = Collections.nCopies(150_000, new Record.Header("", ""));
         Record crowded = new Record(Optional.empty(), Records.bytes("a"), headers);
         Duration ttl = Duration.ofSeconds(1);

@@ -61,7 +61,7 @@ class ManyQueuesTest extends QueueFixture {
     }
 
     @Test
-    void readingAheadStopsAtHalfOfTheSettingAlthoughMoreQueuesWereWaitingForIt() throws IOException {
+    void readAheadStopsAtHalfOfMemoryLimitDespitePendingReads() throws IOException {
         int setting = 256 << 10;
         fixture.set("mq.queues.state-bytes-max", Integer.toString(setting)).restart();
         beginAllGroups();
@@ -78,7 +78,7 @@ class ManyQueuesTest extends QueueFixture {
     }
 
     @Test
-    void allQueuesReadAheadWhileThereIsRoom() {
+    void allQueuesReadAheadWhileMemoryIsAvailable() {
         beginAllGroups();
         publishToEachPartition();
 
@@ -86,7 +86,7 @@ class ManyQueuesTest extends QueueFixture {
     }
 
     @Test
-    void problemsNameOnlyTheFirstOfManyPausedPartitions() throws IOException {
+    void longListOfPausedPartitionsIsTruncated() throws IOException {
         publish(2_000, i -> record("m"));
         receive(1_000);
         fixture.set("mq.queues.state-bytes-max", "64KiB").restart();

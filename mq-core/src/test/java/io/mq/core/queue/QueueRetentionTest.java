@@ -93,7 +93,7 @@ class QueueRetentionTest extends QueueFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"PARK", "NACK"})
-    void retentionFreesAFullDiskAndKeepsWhatWasSetAside(Action action) throws IOException {
+    void retentionFreesFullDiskAndKeepsParkedAndDelayedMessages(Action action) throws IOException {
         publish(record("set aside"), record("unread"));
         settle(receive(1), action);
         fixture.set("mq.storage.free-bytes-min", "1024GiB").restart();
@@ -109,7 +109,7 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void topicThatKeepsUnsettledMessagesWaitsForItsFirstQueueGroup() {
+    void keepUnsettledRetainsMessagesUntilFirstQueueGroupReadsThem() {
         keepUnsettled();
         createQueue(GROUP, "").join();
         publish(record("early"));
@@ -120,7 +120,7 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void groupThatIsCreatedWithItsTopicHoldsRetentionBackBeforeItsFirstWorker() {
+    void groupCreatedWithTopicBlocksRetentionBeforeFirstWorkerConnects() {
         keepUnsettled();
         createQueue("late", "", TOPIC).join();
         publish(record("for both"));
@@ -132,7 +132,7 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void unknownTopicCreatesNoGroup() {
+    void groupIsNotCreatedIfTopicIsUnknown() {
         assertRefused(createQueue(GROUP, "", TOPIC, "none"), Reason.TOPIC_NOT_FOUND);
 
         assertThat(fixture.broker().groups().names()).isEmpty();
@@ -157,7 +157,7 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void deadLettersStayWhileARedriveNeedsThem() {
+    void deadLettersAreNotDeletedWhileRedriveNeedsThem() {
         publish(3, i -> record("m" + i));
         settle(receive(3), Action.REJECT);
         queues().operations()
@@ -167,8 +167,8 @@ class QueueRetentionTest extends QueueFixture {
         assertRefused(fixture.broker().topics().delete(DEAD_LETTERS), Reason.REDRIVE_UNFINISHED);
         passRetention();
 
-        // Advance the clock one second at a time. After a single large jump, the redrive's rate limiter would allow
-        // only one burst.
+        // Advance the clock one second at a time, because the redrive's rate limiter credits a longer jump as only
+        // about one second.
         await().until(() -> {
             fixture.passTime(Duration.ofSeconds(1));
             return redrive(RedriveRequest.Action.SHOW).remaining() == 0;
@@ -219,7 +219,7 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     @Test
-    void deadLetterThatDiesAgainIsRedrivenWithItsOwnHeaders() {
+    void rejectedDeadLetterIsRedrivenWithUnchangedHeaders() {
         publish(record("k", "pay", new Header("mq.dead.custom", "mine")));
         settle(receive(1), Action.REJECT);
         createQueue("repair", "mq.dead.group = 'workers'", DEAD_LETTERS).join();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class QueuesTest extends QueueFixture {
     @Test
-    void tokenOutlastsARestartAndOnlyTheNewestSettles() throws IOException {
+    void leaseTokenSurvivesRestartAndStaleTokenIsRejected() throws IOException {
         publish(record("a"), record("b"));
         List<LeasedMessage> first = receive(2);
         fixture.restart();
@@ -47,7 +47,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void backoffDoublesToFiveMinutesAndVariesByAFifth() {
+    void backoffDoublesUpToFiveMinutesWithTwentyPercentJitter() {
         configure("", 20, DEAD_LETTER);
         publish(record("a"));
         Instant now = null;
@@ -66,7 +66,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void oneReceiveGathersFromAllPartitionsThoseAddedLaterToo() {
+    void receiveCollectsFromAllPartitionsIncludingAddedOnes() {
         receive(1);
         fixture.broker().topics().alter(TOPIC, 6, TopicConfig.DEFAULTS).join();
         IntStream.range(0, 12).forEach(i -> fixture.publish(TOPIC, "m" + i));
@@ -75,7 +75,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void groupBeginsInAddedPartitionsThoughNobodyAsks() {
+    void idleGroupGetsStartOffsetsInAddedPartitions() {
         receive(1);
         fixture.broker().topics().alter(TOPIC, 6, TopicConfig.DEFAULTS).join();
 
@@ -85,7 +85,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void streamHearsOfItsTopicsDeletionHoweverBusyItsDispatcherIs() {
+    void topicDeletionEndsStreamEvenIfDispatcherIsBusy() {
         for (int round = 0; round < 50; round++) {
             CompletableFuture<BrokerException> end = new CompletableFuture<>();
             Membership stream = queues().join(
@@ -137,7 +137,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void filterPassesOverMessagesAndAttempts() {
+    void filterSkipsMessagesByKeyAndAttempt() {
         configure("key = 'mine' AND attempt < 2", 5, DEAD_LETTER);
         publish(3000, i -> record(i == 2999 ? "mine" : "other", "m" + i));
 
@@ -151,7 +151,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void circuitBreakerLetsSingleTrialsThroughUntilTheySucceed() {
+    void openCircuitBreakerAllowsSingleTrialsUntilTheySucceed() {
         publish(500, i -> record("k" + i, "m"));
         settle(receive(81), Action.REJECT);
 
@@ -171,7 +171,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void circuitBreakerStopsAPartitionOfFewKeysHoweverWellItWentBefore() throws IOException {
+    void circuitBreakerOpensWithFewKeysDespiteEarlierAcks() throws IOException {
         publish(1000, i -> record("k" + i % 20, "m"));
         IntStream.range(0, 10).forEach(i -> settle(receive(20), Action.ACK));
 
@@ -193,7 +193,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void someBadMessagesInARowDoNotStopAHealthyPartition() throws IOException {
+    void burstOfBadMessagesDoesNotPauseHealthyPartition() throws IOException {
         publish(300, i -> record("k" + i, "m"));
         settle(receive(100), Action.ACK);
         fixture.restart();
@@ -214,7 +214,7 @@ class QueuesTest extends QueueFixture {
 
     @Test
     @Tag("slow")
-    void parkedKeyHoldsBackABoundedNumberAndSaysSo() {
+    void blockedMessagesBehindParkedKeyAreBoundedAndPauseIsReported() {
         configure("", 1, RetryPolicy.AfterLastAttempt.PARK_KEY);
         publish(15_000, i -> record(i == 5 ? "other" : "stuck", "m" + i));
         settle(receive(1), Action.NACK);
@@ -233,7 +233,7 @@ class QueuesTest extends QueueFixture {
 
     @Test
     @Tag("slow")
-    void stateStaysWithinItsMemoryAndHealthSaysSo() throws IOException {
+    void stateMemoryIsBoundedAndHealthCheckReportsShortage() throws IOException {
         fixture.set("mq.queues.state-bytes-max", "256KiB").restart();
         publish(20_000, i -> record("m"));
         List<List<LeasedMessage>> held = new ArrayList<>();
@@ -252,7 +252,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void seekEndsLeasesAndDeliversAgainOrSkips() {
+    void seekEndsLeasesSkipsEarlierMessagesAndRedeliversLaterOnes() {
         publish(4, i -> record("m" + i));
         List<LeasedMessage> before = receive(4);
         settle(before.subList(3, 4), Action.ACK);
@@ -269,7 +269,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void logGroupBecomesAQueueGroupOnlyWhenToldAndGoesOnWhereItWas() {
+    void logGroupBecomesQueueGroupOnlyExplicitlyAndKeepsItsOffset() {
         publish(3, i -> record("m" + i));
         fixture.broker().groups().commit(GROUP, TOPIC, 0, 2, "").join();
         assertThat(explain(1).state()).isEqualTo(DeliveryState.DONE);
@@ -309,11 +309,12 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void retentionTakesWhatIsReadyAndNothingThatWasSetAside() throws IOException {
+    void retentionDeletesReadyMessagesButKeepsParkedAndBlockedOnes() throws IOException {
         publish(record("k", "parked"), record("k", "blocked"), record("unread"));
         settle(receive(1), Action.PARK);
 
-        // In the second iteration, the copies in the side log are also older than the retention time.
+        // Let the retention time pass twice. The first time, the messages are copied to the side log. The second time,
+        // those copies have outlived the retention time too.
         for (int weeks = 0; weeks < 2; weeks++) {
             long end = fixture.publish(TOPIC, "unread").offset() + 1;
             fixture.passTime(Duration.ofDays(8));
@@ -334,7 +335,7 @@ class QueuesTest extends QueueFixture {
     }
 
     @Test
-    void topicKeepsWhatIsUnsettledWhereItIsToldTo() {
+    void keepUnsettledProtectsUnsettledMessagesFromRetention() {
         fixture.broker()
                 .topics()
                 .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(true))))

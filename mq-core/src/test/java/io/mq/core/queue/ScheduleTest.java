@@ -34,7 +34,7 @@ class ScheduleTest extends QueueFixture {
 
     @Test
     @Tag("slow")
-    void messagesJoinByDueTimeAndThenAsTheyCameOverPagesSideLogsAndARestart() throws IOException {
+    void messagesAreAppendedByDueTimeThenPublishOrderAcrossRestart() throws IOException {
         Random random = new Random(1);
         List<String> expected = new ArrayList<>();
         for (int batch = 0; batch < 400; batch++) {
@@ -61,7 +61,7 @@ class ScheduleTest extends QueueFixture {
     }
 
     @Test
-    void cancelledMessageNeverComesAndOneThatHasComeCannotBeCancelled() {
+    void scheduledMessageCanBeCancelledOnlyBeforeItIsAppended() {
         String cancelled = schedule(Duration.ofDays(300), "no").scheduleId().orElseThrow();
         String due = schedule(Duration.ofDays(300), "yes").scheduleId().orElseThrow();
 
@@ -75,14 +75,14 @@ class ScheduleTest extends QueueFixture {
     }
 
     @Test
-    void timeThatHasPassedMeansAtOnceAndMoreThanAYearIsRefused() {
+    void pastDueTimePublishesImmediatelyAndDelayOverOneYearIsRejected() {
         assertThat(publish(new Due.At(Instant.EPOCH), List.of(record("now"))).offset())
                 .isZero();
         assertThatThrownBy(() -> schedule(Duration.ofDays(367), "never")).hasMessageContaining("366 days");
     }
 
     @Test
-    void timeToLiveBeginsWhenTheMessageJoins() {
+    void ttlStartsWhenScheduledMessageIsAppended() {
         receive(1);
         publish(new Due.After(Duration.ofHours(1)), List.of(Expiry.withTtl(record("a"), Duration.ofSeconds(5))));
 

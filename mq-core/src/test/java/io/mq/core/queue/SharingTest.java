@@ -45,7 +45,8 @@ class SharingTest extends QueueFixture {
         WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty());
         workers.forEach(worker ->
                 queues().join(request, OptionalInt.of(PREFETCH), worker).join());
-        // The dispatcher adds members in order on its own thread, so this call returns after all workers have joined.
+        // Use a receive call as a barrier. The dispatcher adds members asynchronously but in order, so all workers have
+        // joined once this call returns.
         assertThat(receive(1)).isEmpty();
         return workers;
     }
@@ -55,7 +56,7 @@ class SharingTest extends QueueFixture {
     }
 
     @Test
-    void backlogThatHasEnoughForAllComesInFullBatches() {
+    void largeBacklogIsDeliveredInFullBatches() {
         List<Holder> workers = join();
 
         publish(2 * WORKERS * PREFETCH, i -> record("m"));
@@ -65,7 +66,7 @@ class SharingTest extends QueueFixture {
     }
 
     @Test
-    void smallerBacklogLeavesNobodyIdle() {
+    void smallBacklogIsSpreadOverAllWorkers() {
         List<Holder> workers = join();
 
         publish(WORKERS * 100, i -> record("m"));
@@ -75,7 +76,7 @@ class SharingTest extends QueueFixture {
     }
 
     @Test
-    void fewKeysOfALargeBacklogDoNotAllGoToOneWorker() {
+    void largeBacklogWithFewKeysIsSpreadOverSeveralWorkers() {
         publish(2 * WORKERS * PREFETCH, i -> record(Integer.toString(i % 200), ""));
         List<LeasedMessage> firstOfEachKey = receive(200);
         List<Holder> workers = join();

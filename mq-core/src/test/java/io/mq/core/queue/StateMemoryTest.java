@@ -80,7 +80,7 @@ class StateMemoryTest extends QueueFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"NACK", "REJECT", "PARK"})
-    void stateStaysWithinItsLimitWhenAllThatFitsFailsWithDistinctReasons(Action action) {
+    void stateStaysWithinLimitWhenAllMessagesFailWithDistinctReasons(Action action) {
         record Held(String group, List<LeasedMessage> messages) {}
         List<String> groups = List.of("a", "b", "c");
         publish(4_000, i -> record("m"));
@@ -94,20 +94,20 @@ class StateMemoryTest extends QueueFixture {
             settle(each.group, each.messages, action, StateMemoryTest::longReason);
             assertThat(stateBytes(groups)).isLessThanOrEqualTo(LIMIT);
         });
-        // This also waits until the dead letters are written.
+        // Wait until background tasks hold no memory, which means that any dead letters have been written.
         await().until(() -> fixture.broker().memory().account(Share.BACKGROUND).used() == 0);
         assertThat(stateBytes(groups)).isBetween(SETTING * 9L / 10, (long) LIMIT);
     }
 
     @Test
-    void retriesLeaveRoomForTheReasonsOfDeadMessagesAndAreDrained() {
+    void retryReasonsLeaveMemoryForDeadMessageReasonsAndAreFreedOnAck() {
         configure("", 5, DEAD_LETTER);
         publish(1_000, i -> record("m"));
         List<LeasedMessage> leased = receiveExactly(1_000);
 
         settle(GROUP, leased.subList(1, 999), Action.NACK, StateMemoryTest::longReason);
-        // If memory is measured while the nack command is in flight, its failure reasons are counted twice. Send
-        // another command, and wait for a measurement that includes it.
+        // Wait for an accurate memory estimate. A measurement taken while the nack was in flight counts its failure
+        // reasons twice. So ack one more message, and wait for a measurement that reflects the ack.
         settle(leased.subList(999, 1_000), Action.ACK);
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         await().until(() -> account.used() == statistics().stateBytes());
@@ -123,7 +123,7 @@ class StateMemoryTest extends QueueFixture {
     }
 
     @Test
-    void stateThatIsLargerThanItsLimitIsDrainedOneLeaseAtATime() throws IOException {
+    void queueOverMemoryLimitIsDrainedOneLeaseAtATime() throws IOException {
         publish(2_000, i -> record("m"));
         settle(receiveExactly(1_000), Action.NACK);
         fixture.set("mq.queues.state-bytes-max", "64KiB").restart();
@@ -155,12 +155,13 @@ class StateMemoryTest extends QueueFixture {
     }
 
     @Test
-    void schedulingIsRefusedWhileScheduledMessagesTakeTheirPart() throws IOException {
+    void rejectsSchedulingWhenScheduledMessagesUseHalfOfMemoryLimit() throws IOException {
         fixture.set("mq.queues.state-bytes-max", "64KiB").restart();
         MemoryAccount account = fixture.broker().memory().account(Share.QUEUE_STATE);
         Due later = new Due.After(Duration.ofSeconds(30));
         publish(later, IntStream.range(0, 120_000).mapToObj(i -> record("")).toList());
-        // The due times of scheduled messages also use heap, until queue maintenance has written them to disk.
+        // Wait for the memory usage to settle. It is higher at first, because due times stay on the heap until queue
+        // maintenance has written them to disk.
         await().untilAsserted(
                         () -> assertThat(account.used()).isGreaterThan(32 << 10).isLessThan(64 << 10));
 
@@ -170,7 +171,7 @@ class StateMemoryTest extends QueueFixture {
     }
 
     @Test
-    void deadLettersWaitForTheBackgroundShare() {
+    void deadLetteringWaitsForBackgroundMemory() {
         MemoryAccount background = fixture.broker().memory().account(Share.BACKGROUND);
         configure("", 1, DEAD_LETTER);
         publish(record("m"));
@@ -186,7 +187,7 @@ class StateMemoryTest extends QueueFixture {
     }
 
     @Test
-    void keyBehindAHeldLeaseThatStopsReadingIsNamed() throws IOException {
+    void pauseCausedByLeasedHotKeyIsReported() throws IOException {
         fixture.set("mq.queues.state-bytes-max", "40MiB").restart();
         publish(12_001, i -> record(i == 12_000 ? "other" : "hot", "m"));
         assertThat(receive(1)).hasSize(1);

@@ -18,7 +18,7 @@ class CriteriaTest {
     }
 
     @Test
-    void textIsFoundAcrossThePiecesOfALargePayload() {
+    void findsTextAcrossChunkBoundaryOfLargePayload() {
         for (int before = Criteria.PIECE_CHARS - 8; before <= Criteria.PIECE_CHARS; before++) {
             String payload = "x".repeat(before) + "Über😀all" + "x".repeat(Criteria.PIECE_CHARS);
 

@@ -37,7 +37,7 @@ class AccessLimitsTest extends SessionFixture {
     }
 
     @Test
-    void rolesThatCannotBeStoredAreRefusedWithTheLimit() {
+    void oversizedRoleListIsRejectedWithLimitInError() {
         admin.access().createUser("many", Optional.empty(), roles(1_770)).join();
 
         assertThat(assertRefused(
@@ -49,7 +49,7 @@ class AccessLimitsTest extends SessionFixture {
     }
 
     @Test
-    void entriesAreChargedToTheMetadataShareAndTokensLeaveRoomForRules() {
+    void nearlyFullMetadataShareRejectsTokensButAcceptsRules() {
         user("kim");
         MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
         metadata.charge(metadata.limit() - metadata.used() - 100_000);
@@ -101,7 +101,7 @@ class AccessLimitsTest extends SessionFixture {
     }
 
     @Test
-    void idleAccountsAreRemovedAndThoseOfStreamsAreKept() {
+    void idleAccountsAreRemovedUnlessTheyHaveOpenStreams() {
         user("idle");
         user("streaming").longLived(reason -> {});
 
@@ -115,7 +115,7 @@ class AccessLimitsTest extends SessionFixture {
     }
 
     @Test
-    void cacheOfCredentialsIsLimitedByTheirRoles() {
+    void rolesCountTowardsCredentialCacheSize() {
         VerifiedHeaderCache cache = new VerifiedHeaderCache(new Random(1), () -> 0);
         Identity identity = Identity.ofName("kim", roles(600), Instant.MAX);
 

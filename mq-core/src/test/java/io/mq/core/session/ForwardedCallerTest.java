@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ForwardedCallerTest {
 
     @Test
-    void identityComesBackWithoutItsSecrets() {
+    void identityRoundTripsWithoutSecrets() {
         Identity named = Identity.ofName("José, the 2nd", Set.of("a", "b"), Instant.ofEpochMilli(7));
         for (Identity identity : List.of(
                 Identity.NOBODY,
@@ -29,7 +29,7 @@ class ForwardedCallerTest {
     }
 
     @Test
-    void whatNoNodeHasMadeIsRefused() {
+    void rejectsMalformedHeader() {
         for (String header : List.of("", "x", "*", "bm9ib2R5Cg")) {
             assertThatIllegalArgumentException().isThrownBy(() -> ForwardedCaller.decode(header));
         }

@@ -17,7 +17,10 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Permissions on a group alone neither reveal nor drop the messages of its topics. */
+/**
+ * Tests that a user with permissions only on a group can neither learn about nor discard the messages in the group's
+ * topics.
+ */
 class GroupAccessTest extends SessionFixture {
 
     private Session operator;
@@ -71,13 +74,13 @@ class GroupAccessTest extends SessionFixture {
     }
 
     @Test
-    void callerWhoConsumesNoTopicSetsNoFilterOnANewGroup() {
+    void filterOnNewGroupNeedsConsumeOnSomeTopic() {
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(operator, "w", "salary > 0", 3));
         assertThat(admin.groups()).isEmpty();
     }
 
     @Test
-    void filterIsNotAppliedToALaterTopicThatItsAuthorCouldNotConsume() throws IOException {
+    void groupCannotStartOnTopicForbiddenToFilterAuthor() throws IOException {
         alter(kim, "w", "FALSE", 3);
         alter(kim, "log", "FALSE", null);
         fixture.publish("payroll", "pay");
@@ -99,7 +102,7 @@ class GroupAccessTest extends SessionFixture {
     }
 
     @Test
-    void addingATopicNeedsAPermissionOnItAndAFilterThatCoversIt() {
+    void addingTopicNeedsTopicPermissionAndMatchingFilterScope() {
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", null, 3, "news", "payroll"));
         assertThat(admin.groups()).isEmpty();
 
@@ -110,7 +113,7 @@ class GroupAccessTest extends SessionFixture {
     }
 
     @Test
-    void repeatingAFilterDoesNotExtendItToAnAddedTopic() {
+    void resendingFilterDoesNotWidenItsScope() {
         Session lee = user("lee");
         allow("lee", "consume topic:payroll");
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(lee, "w", null, 3, "payroll"));
@@ -128,7 +131,7 @@ class GroupAccessTest extends SessionFixture {
     }
 
     @Test
-    void repeatingAFilterDoesNotRestrictIt() {
+    void resendingFilterDoesNotNarrowItsScope() {
         alter(admin, "w", "TRUE", 3);
         alter(kim, "w", "TRUE", 3);
 

@@ -59,7 +59,7 @@ class RevocationTest extends SessionFixture {
     }
 
     @Test
-    void waitingCallsEndWithoutAMessageOnceTheyAreDenied() {
+    void revocationEndsWaitingCallsBeforeAnyMessageArrives() {
         List<CompletableFuture<?>> calls = waitingCalls();
         sessions.endLost();
         assertThat(calls).noneMatch(CompletableFuture::isDone);
@@ -84,7 +84,7 @@ class RevocationTest extends SessionFixture {
     }
 
     @Test
-    void cancelledReceiveKeepsNoMessage() {
+    void cancelledReceiveUsesNoDeliveryAttempt() {
         bob.queues().receive(work("news"), 1, WAIT).cancel(false);
 
         fixture.publish("news", "work");
@@ -93,7 +93,7 @@ class RevocationTest extends SessionFixture {
     }
 
     @Test
-    void subscriptionEndsBeforeItsNextMessage() {
+    void revocationEndsSubscriptionBeforeNextMessage() {
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         bob.subscribe(
                 new SubscribeRequest("news", "g", "", "test", OptionalInt.empty(), StartPosition.EARLIEST), subscriber);
@@ -109,7 +109,7 @@ class RevocationTest extends SessionFixture {
     }
 
     @Test
-    void messagesLeasedToAStreamAreReleasedUnread() {
+    void messagesLeasedAfterRevocationAreReleasedUnread() {
         CompletableFuture<LeasedBatch> leased = new CompletableFuture<>();
         bob.queues()
                 .join(work("news"), OptionalInt.of(1), new Worker() {

@@ -158,14 +158,14 @@ class SessionsTest {
     }
 
     @Test
-    void everybodyMayDoEverythingWhereNobodySignsIn() {
+    void anonymousCallerIsAllowedWhenAuthenticationIsOff() {
         Session nobody = nobody(sessions(SignIn.OFF));
         assertThat(nobody.topics()).hasSize(2);
         assertThat(nobody.describeTopic("other").topic().name()).isEqualTo("other");
     }
 
     @Test
-    void strangersAreAskedWhoTheyAre() {
+    void anonymousCallerIsRejectedWhenAuthenticationIsRequired() {
         Session nobody = nobody(sessions);
         assertRefused(Reason.UNAUTHENTICATED, () -> nobody.describeTopic("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> nobody.deleteTopic("orders"));
@@ -173,7 +173,7 @@ class SessionsTest {
     }
 
     @Test
-    void signingInIsOptionalWhereThatIsSaid() {
+    void optionalAuthenticationAllowsAnonymousCallsButChecksGivenCredentials() {
         sessions = sessions(SignIn.OPTIONAL);
         assertThat(nobody(sessions).topics()).hasSize(2);
         assertThat(sessions.metrics().anonymousAddresses()).containsExactly("192.0.2.7");
@@ -183,7 +183,7 @@ class SessionsTest {
     }
 
     @Test
-    void userMayDoWhatTheRulesSay() {
+    void rulesDetermineAllowedOperations() {
         Session alice = signIn(basic("alice", "secret"));
         assertThat(alice.authorizer().caller().name()).isEqualTo("alice");
         assertThat(alice.describeTopic("orders").topic().name()).isEqualTo("orders");
@@ -194,7 +194,7 @@ class SessionsTest {
     }
 
     @Test
-    void topicThatNobodyMaySeeIsAnsweredLikeOneThatIsMissing() {
+    void hiddenAndMissingTopicsGiveSameError() {
         put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of(), ""));
         Session alice = signIn(basic("alice", "secret"));
         assertThat(alice.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
@@ -205,7 +205,7 @@ class SessionsTest {
     }
 
     @Test
-    void wrongCredentialsAreRefusedAlikeWhoeverTheyName() {
+    void invalidCredentialsAreRejectedWithoutRevealingWhetherUserExists() {
         assertThatThrownBy(() -> signIn(basic("alice", "wrong"))).hasMessageContaining("user or password is wrong");
         assertThatThrownBy(() -> signIn(basic("nobody", "secret"))).hasMessageContaining("user or password is wrong");
         for (String header :
@@ -216,7 +216,7 @@ class SessionsTest {
     }
 
     @Test
-    void changeEndsWhatWasAllowedBefore() {
+    void ruleOrPasswordChangeRevokesAccessOfOpenSessions() {
         Session alice = signIn(basic("alice", "secret"));
         List<BrokerException> ends = new ArrayList<>();
         Session publishing = alice.longLived(ends::add);
@@ -242,7 +242,7 @@ class SessionsTest {
     }
 
     @Test
-    void tokenIsGoodUntilItsEndOrUntilItIsTakenBack() {
+    void tokenIsValidUntilExpiredOrRevoked() {
         Instant end = START.plus(Duration.ofHours(1));
         AccessToken token = AccessToken.of(
                 "mq_secret", "alice", "job", START, Optional.of(end), List.of(Permission.parse("publish topic:*")));
@@ -268,7 +268,7 @@ class SessionsTest {
         }
         int audited = events.size();
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
-        assertThat(events).as("the audit, which no guesser is to flood").hasSize(audited);
+        assertThat(events).as("audit events after a throttled attempt").hasSize(audited);
         Credentials elsewhere = new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.2");
         assertThat(sessions.signIn(elsewhere).join().topics()).hasSize(2);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -276,7 +276,7 @@ class SessionsTest {
     }
 
     @Test
-    void changesAndRefusalsAreKept() {
+    void changesAndDenialsAreAudited() {
         Session alice = signIn(basic("alice", "secret"));
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
@@ -298,7 +298,7 @@ class SessionsTest {
     }
 
     @Test
-    void callerStaysTheSameWhereANodePassesACallOn() throws Exception {
+    void forwardedIdentityIsAcceptedOnlyFromClusterNodes() throws Exception {
         Session alice = signIn(basic("alice", "secret"));
         X509Certificate node = anyCertificate();
         Credentials forwardedCaller =
@@ -318,7 +318,7 @@ class SessionsTest {
     }
 
     @Test
-    void tokenMakesNoOtherToken() {
+    void tokenCannotCreateAnotherToken() {
         AccessToken token = AccessToken.of("mq_secret", "alice", "job", START, Optional.empty(), List.of());
         fixture.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
         AccessAdministration job = signIn("Bearer mq_secret").access();
@@ -351,7 +351,7 @@ class SessionsTest {
     }
 
     @Test
-    void publisherWaitsUntilMessagesBeyondTheQuotaAreMadeUpFor() {
+    void publisherOverQuotaIsPausedUntilQuotaRefills() {
         Session alice = aliceWith(QuotaLimit.PUBLISH_MESSAGES, 10);
 
         alice.publishBatch("orders", OptionalInt.of(0), batchOf(30), Optional.empty())
@@ -382,7 +382,7 @@ class SessionsTest {
     }
 
     @Test
-    void createdTopicsCountFromTheirRequestUntilTheyAreDeleted() throws Exception {
+    void topicCountsAgainstQuotaFromCreateRequestUntilDeletion() throws Exception {
         allow("all topic:*");
         Session alice = aliceWith(QuotaLimit.TOPICS, 2);
         assertRefused(Reason.INVALID_FIELD, () -> alice.createTopic("bad", -1, TopicConfig.DEFAULTS));
@@ -406,7 +406,7 @@ class SessionsTest {
     }
 
     @Test
-    void connectionsOfNodesDoNotCountForTheUsersWhoseCallsTheyCarry() throws Exception {
+    void forwardedCallsDoNotCountAgainstConnectionQuota() throws Exception {
         Session alice = aliceWith(QuotaLimit.CONNECTIONS, 1);
         Credentials forwardedCaller =
                 new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", alice.forwardedCaller());
@@ -420,7 +420,7 @@ class SessionsTest {
     }
 
     @Test
-    void quotaThatWouldLetNothingThroughIsRefused() {
+    void rejectsZeroQuota() {
         allow("administer cluster");
         AccessAdministration access = signIn(basic("alice", "secret")).access();
 
@@ -429,7 +429,7 @@ class SessionsTest {
     }
 
     @Test
-    void manyCallsAtOnceWithOnePasswordAreAllLetIn() {
+    void concurrentSignInsWithSamePasswordAllSucceed() {
         Credentials alice = new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.1");
 
         var calls = Stream.generate(() -> sessions.signIn(alice)).limit(200).toList();
@@ -440,7 +440,7 @@ class SessionsTest {
     }
 
     @Test
-    void floodOfGuessesLeavesRoomForOthersToSignIn() {
+    void passwordGuessingFloodDoesNotBlockOtherSignIns() {
         for (int i = 0; i < 200; i++) {
             var unused =
                     sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
@@ -456,7 +456,7 @@ class SessionsTest {
     }
 
     @Test
-    void statisticsHaveOnlyWhatTheCallerMaySee() {
+    void statisticsIncludeOnlyVisibleResources() {
         allow("describe group:mine");
         fixture.publish("orders", "m");
         List.of("mine", "theirs")
@@ -476,7 +476,7 @@ class SessionsTest {
     }
 
     @Test
-    void callerIsToldWhatTheyMayDoWithOneNameOrSome() {
+    void listsAllowedOperationsPerResourceAndPerKind() {
         allow("delete topic:%u-*");
         Authorizer authorizer = aliceWithoutRoles().authorizer();
 
@@ -489,7 +489,7 @@ class SessionsTest {
     }
 
     @Test
-    void tailShowsNothingThatCameAfterItsRightWasTaken() {
+    void tailDeliversNothingAfterPermissionIsRevoked() {
         AccessRule rule = allow("consume topic:orders");
         WatchSession watch = aliceWithoutRoles().watch();
         Function<String, Query> from = cursor -> new Query(
@@ -505,7 +505,7 @@ class SessionsTest {
     }
 
     @Test
-    void tokenMayEndItselfAndNoOther() {
+    void tokenCanRevokeOnlyItself() {
         AccessAdministration alice = signIn(basic("alice", "secret")).access();
         var own = alice.createToken(Optional.empty(), "own", Optional.empty(), List.of())
                 .join();
@@ -521,7 +521,7 @@ class SessionsTest {
     }
 
     @Test
-    void auditIsSearchedByOutcomeAndHasNoDryRuns() {
+    void auditLogFiltersByOutcomeAndOmitsDryRuns() {
         allow("administer cluster");
         allow("seek group:g");
         Session alice = signIn(basic("alice", "secret"));
@@ -547,7 +547,7 @@ class SessionsTest {
 
     @Test
     @Tag("slow")
-    void ownPasswordDoesNotMakeUpForGuessesAtAnothers() {
+    void successfulSignInDoesNotClearFailuresForOtherUsers() {
         guess("admin", 5);
         signIn(basic("alice", "secret"));
         guess("admin", 1);
@@ -557,7 +557,7 @@ class SessionsTest {
 
     @Test
     @Tag("slow")
-    void mistypingIsMadeUpForByTheRightPasswordOrByTime() {
+    void failedSignInsAreClearedByCorrectPasswordOrTimeout() {
         guess("alice", 5);
         signIn(basic("alice", "secret"));
         guess("alcie", 5);
@@ -566,7 +566,7 @@ class SessionsTest {
     }
 
     @Test
-    void rightToAGroupTellsNothingOfAHiddenTopic() {
+    void groupPermissionRevealsNothingAboutHiddenTopic() {
         allow("all group:g");
         fixture.broker().groups().commit("g", "other", 0, 0, "").join();
         Session alice = aliceWithoutRoles();
@@ -605,7 +605,7 @@ class SessionsTest {
     }
 
     @Test
-    void groupIsShownAndSoughtWithoutItsHiddenTopics() {
+    void groupDescriptionAndSeekOmitHiddenTopics() {
         allow("all group:g");
         for (String topic : List.of("orders", "other")) {
             fixture.publish(topic, "m");
@@ -634,7 +634,7 @@ class SessionsTest {
     }
 
     @Test
-    void newPasswordBringsBackNoRoleThatWasTakenMeanwhile() throws Exception {
+    void passwordChangeDoesNotRestoreConcurrentlyRemovedRole() throws Exception {
         AccessAdministration alice = signIn(basic("alice", "secret")).access();
         afterHashing.set(() -> put(user("alice").withRoles(Set.of("viewer"))));
 
@@ -648,7 +648,7 @@ class SessionsTest {
     }
 
     @Test
-    void tokenThatComesAfterItsOwnersDeletionIsRefused() {
+    void rejectsTokenCreationForDeletedOwner() {
         AccessToken late = AccessToken.of("mq_late", "gone", "job", START, Optional.empty(), List.of());
 
         assertRefused(
@@ -660,7 +660,7 @@ class SessionsTest {
     }
 
     @Test
-    void administratorFromOutsideIsMadeOnceForEachOrigin() {
+    void configuredAdministratorIsReappliedOnlyWhenOriginChanges() {
         User first = new User("root", Optional.of("first"), Set.of("admin"), "1");
         put(first);
         AccessAdministration administration = administration();
@@ -681,7 +681,7 @@ class SessionsTest {
     }
 
     @Test
-    void longestPasswordThatCanBeSetSignsIn() {
+    void signInAcceptsPasswordOfMaximumLength() {
         String longest = "x".repeat(Passwords.CHARS_MAX);
         administration().createUser("bob", Optional.of(longest), Set.of()).join();
 
@@ -690,7 +690,7 @@ class SessionsTest {
     }
 
     @Test
-    void othersVouchForNoUserWhoHasAPassword() {
+    void externalIdentityCannotImpersonateLocalUserWithPassword() {
         sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
         put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
 
@@ -720,7 +720,7 @@ class SessionsTest {
     }
 
     @Test
-    void nameWithColonsHasRulesButNoPassword() {
+    void userNameWithColonsCanHaveRulesButNoPassword() {
         String name = "system:serviceaccount:shop:worker";
         sessions = sessions(SignIn.REQUIRED, new TrustingUsers());
         AccessAdministration access = administration();
@@ -736,7 +736,10 @@ class SessionsTest {
         assertThat(signIn("Bearer " + name).topics()).hasSize(2);
     }
 
-    /** Accepts any token as a user name. User names given with a password are case-insensitive. */
+    /**
+     * A fake identity provider that accepts all credentials. A bearer token is used as the user name. In a password
+     * sign-in, the user name is converted to lower case.
+     */
     private static class TrustingUsers implements ExternalUsers {
         @Override
         public Optional<Identity> find(String user, char[] password) {
