@@ -28,22 +28,22 @@ import java.util.stream.Stream;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule errorKnowsNobody = mayDependOn("error");
+    static final ArchRule errorPackageIsSelfContained = mayDependOn("error");
 
     @ArchTest
-    static final ArchRule fileKnowsNobody = mayDependOn("file");
+    static final ArchRule filePackageIsSelfContained = mayDependOn("file");
 
     @ArchTest
-    static final ArchRule messageKnowsErrors = mayDependOn("message", "error");
+    static final ArchRule messageUsesOnlyAllowedPackages = mayDependOn("message", "error");
 
     @ArchTest
-    static final ArchRule configKnowsWhatItConfigures = mayDependOn("config", "message", "access", "error");
+    static final ArchRule configUsesOnlyAllowedPackages = mayDependOn("config", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule memoryKnowsItsSettings = mayDependOn("memory", "config", "error");
+    static final ArchRule memoryUsesOnlyAllowedPackages = mayDependOn("memory", "config", "error");
 
     @ArchTest
-    static final ArchRule accessKnowsNames = classes()
+    static final ArchRule accessUsesOnlyAllowedPackages = classes()
             .that(resideInAPackage(pattern("access")))
             .should()
             .onlyDependOnClassesThat()
@@ -51,53 +51,53 @@ class ArchitectureTest {
                     "java..", pattern("access"), pattern("message"), pattern("error"), "at.favre.lib.crypto.bcrypt..");
 
     @ArchTest
-    static final ArchRule commandKnowsMessages = mayDependOn("command", "message", "access", "error");
+    static final ArchRule commandUsesOnlyAllowedPackages = mayDependOn("command", "message", "access", "error");
 
     @ArchTest
-    static final ArchRule encryptionKnowsKeysAndWhereTheyComeFrom =
+    static final ArchRule encryptionUsesOnlyAllowedPackages =
             mayDependOn("encryption", "config", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule journalKnowsCommands = mayDependOn("journal", "command", "file", "error");
+    static final ArchRule journalUsesOnlyAllowedPackages = mayDependOn("journal", "command", "file", "error");
 
     @ArchTest
-    static final ArchRule storageKnowsMessages = mayDependOn("storage", "message", "file", "error");
+    static final ArchRule storageUsesOnlyAllowedPackages = mayDependOn("storage", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule stateKnowsStorageAndCommands =
+    static final ArchRule stateUsesOnlyAllowedPackages =
             mayDependOn("state", "backlog", "filter", "storage", "command", "message", "access", "file", "error");
 
     @ArchTest
-    static final ArchRule checkpointKnowsStateStorageAndJournal =
+    static final ArchRule checkpointUsesOnlyAllowedPackages =
             mayDependOn("checkpoint", "state", "storage", "journal", "command", "message", "file");
 
     @ArchTest
-    static final ArchRule deliveryKnowsState =
+    static final ArchRule deliveryUsesOnlyAllowedPackages =
             mayDependOn("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule filterKnowsErrors = mayDependOn("filter", "error");
+    static final ArchRule filterUsesOnlyAllowedPackages = mayDependOn("filter", "error");
 
     @ArchTest
-    static final ArchRule backlogKnowsCommandsAndNoDisk = mayDependOn("backlog", "command", "message");
+    static final ArchRule backlogUsesOnlyAllowedPackages = mayDependOn("backlog", "command", "message");
 
     @ArchTest
-    static final ArchRule queueKnowsStateAndDelivery =
+    static final ArchRule queueUsesOnlyAllowedPackages =
             mayDependOn("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
 
     @ArchTest
-    static final ArchRule searchKnowsStateAndDelivery =
+    static final ArchRule searchUsesOnlyAllowedPackages =
             mayDependOn("search", "delivery", "state", "filter", "storage", "message", "error");
 
     @ArchTest
-    static final ArchRule overviewKnowsStatisticsAndNoDisk =
+    static final ArchRule overviewUsesOnlyAllowedPackages =
             mayDependOn("overview", "queue", "cluster", "message", "error");
 
     @ArchTest
-    static final ArchRule clusterKnowsErrors = mayDependOn("cluster", "error");
+    static final ArchRule clusterUsesOnlyAllowedPackages = mayDependOn("cluster", "error");
 
     @ArchTest
-    static final ArchRule tlsKnowsItsSettings = noClasses()
+    static final ArchRule tlsUsesOnlyAllowedPackages = noClasses()
             .that()
             .resideInAPackage("io.mq.core.tls..")
             .should()
@@ -105,7 +105,7 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage("io.mq.core.tls..", "io.mq.core.config..", "io.mq.core.error.."))));
 
     @ArchTest
-    static final ArchRule sessionsAloneKnowTheBroker = noClasses()
+    static final ArchRule onlySessionsDependOnTheBroker = noClasses()
             .that()
             .resideOutsideOfPackages("io.mq.core.broker..", "io.mq.core.session..")
             .should()
@@ -116,7 +116,10 @@ class ArchitectureTest {
     static final ArchRule packagesAreFreeOfCycles =
             slices().matching("io.mq.core.(*)..").should().beFreeOfCycles();
 
-    /** This rule treats each sub-package, and the broker package itself, as a separate ArchUnit slice. */
+    /**
+     * The previous rule covers only top-level packages. This rule also forbids cycles among sub-packages, and between a
+     * sub-package and its parent.
+     */
     @ArchTest
     static final ArchRule subPackagesAreFreeOfCycles =
             slices().matching("io.mq.core.(**)").should().beFreeOfCycles();
@@ -128,7 +131,7 @@ class ArchitectureTest {
             .resideInAnyPackage("jakarta..", "javax.sql..", "io.grpc..", "org.jgroups..", "java.sql..");
 
     @ArchTest
-    static final ArchRule onlyTlsKnowsConnections = noClasses()
+    static final ArchRule onlyTlsUsesJavaxNet = noClasses()
             .that()
             .resideOutsideOfPackage("io.mq.core.tls..")
             .should()
@@ -140,8 +143,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("io.mq.core.file")
             .and()
-            // These two classes are exempt. They read the settings and the files that settings name, before any data is
-            // stored.
+            // These two classes are exempt, because they only read configuration and TLS files, and store no data.
             .doNotHaveFullyQualifiedName(ConfigFile.class.getName())
             .and()
             .doNotHaveFullyQualifiedName("io.mq.core.tls.SettingFile")
@@ -150,10 +152,10 @@ class ArchitectureTest {
             .belongToAnyOf(FileChannel.class, Files.class, java.io.File.class);
 
     @ArchTest
-    static final ArchRule nobodySleeps = noClasses().should().callMethodWhere(target("sleep", Thread.class));
+    static final ArchRule threadSleepIsNotUsed = noClasses().should().callMethodWhere(target("sleep", Thread.class));
 
     @ArchTest
-    static final ArchRule nobodyAsksTheWallClock = noClasses()
+    static final ArchRule wallClockIsNotReadDirectly = noClasses()
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -162,9 +164,11 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .belongToAnyOf(Clock.class);
 
-    /** An interrupt during file I/O makes the JDK close the channel for all threads. */
+    /**
+     * Forbids calls that interrupt threads, because an interrupt during file I/O closes the channel for all threads.
+     */
     @ArchTest
-    static final ArchRule nobodyInterruptsAThreadThatMayWaitForTheDisk = noClasses()
+    static final ArchRule threadsAreNotInterrupted = noClasses()
             .should()
             .callMethodWhere(target("shutdownNow", ExecutorService.class))
             .orShould()
@@ -174,7 +178,7 @@ class ArchitectureTest {
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest
-    static final ArchRule nobodyMakesRandomness = noClasses().should().callConstructor(Random.class);
+    static final ArchRule unseededRandomIsNotUsed = noClasses().should().callConstructor(Random.class);
 
     /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */
     private static ArchRule mayDependOn(String from, String... to) {

@@ -22,9 +22,9 @@ import java.util.function.BiConsumer;
  *
  * <h2>Failure</h2>
  *
- * A failed save may be retried, alone or merged with later changes. A corrupt store throws
- * {@link io.mq.core.file.CorruptFileException} at its first use, even if that use does not need the corrupt part. A
- * full disk causes a {@link io.mq.core.file.DiskFullException}.
+ * A failed save may be retried, alone or merged with later changes. If any part of the store is corrupt, the first
+ * access throws {@link io.mq.core.file.CorruptFileException}, whichever part it needs. A full disk causes a
+ * {@link io.mq.core.file.DiskFullException}.
  */
 public interface CheckpointStore extends Closeable {
 
@@ -35,8 +35,8 @@ public interface CheckpointStore extends Closeable {
     }
 
     /**
-     * Returns whether the store exists on disk. The first save creates it, so a failed startup does not leave an empty
-     * store behind.
+     * Returns whether the store exists on disk. A store is created by its first save, not by opening it, so that a
+     * failed startup does not leave an empty store behind.
      */
     default boolean exists() {
         return true;

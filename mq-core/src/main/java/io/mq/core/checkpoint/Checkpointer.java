@@ -20,9 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Takes a shard's checkpoints. A checkpoint fsyncs the changed segments, then saves the changed state in one
- * transaction, and then releases the journal files whose commands the saved state includes. With this order, a crash at
- * any point leaves a checkpoint whose segments are on disk, and a journal with all later commands.
+ * Takes a shard's checkpoints, in three steps. First it fsyncs the changed segments. Then it saves the changed state in
+ * one transaction. Finally it lets the journal discard the commands that the saved state includes.
+ *
+ * <p>This order makes a crash safe at any point: the segments of the last saved checkpoint are on disk, and the journal
+ * still has all later commands.
  *
  * <p>Thread-safe; checkpoints run one at a time. Callers block on disk I/O and must not be interrupted.
  */
@@ -40,8 +42,8 @@ public final class Checkpointer {
     private StateDelta unsaved;
 
     /**
-     * The log index of the last saved checkpoint. Initially negative, so that every startup saves a checkpoint. That
-     * save creates the store if it is missing. Guarded by {@code this}.
+     * The log index of the last saved checkpoint. It starts at -1 so that the first checkpoint after startup is saved
+     * even if nothing has changed, which creates the store of a new node. Guarded by {@code this}.
      */
     private long savedIndex = -1;
 
@@ -63,7 +65,11 @@ public final class Checkpointer {
     private volatile long completedNanos;
     private volatile IOException lastFailure;
 
-    /** @param journalBytes the number of bytes that the journal had written when the state changes were collected */
+    /**
+     * The state changes collected for one checkpoint.
+     *
+     * @param journalBytes the number of bytes that the journal had written when the state changes were collected
+     */
     private record Taken(StateDelta delta, long journalBytes) {}
 
     public Checkpointer(ShardState state, CheckpointStore store, ShardDirectory directory, LongSupplier nanoClock) {
@@ -79,8 +85,8 @@ public final class Checkpointer {
      * Takes a checkpoint and blocks until it is saved.
      *
      * @return false if the disk is full and no safe checkpoint is possible; the journal then retains all commands
-     * @throws IOException if the store fails, in which case the changes are kept for the next attempt; or if an fsync
-     *     or the journal has failed, in which case no further checkpoints are possible
+     * @throws IOException if the checkpoint fails. After a failure of the store, the changes are kept for the next
+     *     attempt. After a failure of an fsync or of the journal, no further checkpoints are possible.
      */
     public synchronized boolean checkpoint(Journal journal) throws IOException {
         isWanted = false;
@@ -135,8 +141,8 @@ public final class Checkpointer {
      * ahead of the current state.
      *
      * @return the log position that the shard's state has reached afterwards
-     * @throws IOException if the snapshot is incomplete or corrupt, in which case nothing has changed; or if the
-     *     installation fails, in which case the journal has failed too
+     * @throws IOException if the snapshot cannot be installed. An incomplete or corrupt snapshot leaves the shard
+     *     unchanged. A failure during the installation also fails the journal.
      */
     public synchronized LogPosition install(IncomingSnapshot snapshot, Journal journal, RaftLog.Replica replica)
             throws IOException {
@@ -165,8 +171,8 @@ public final class Checkpointer {
     /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */
     private Optional<Taken> take(Journal journal, LogPosition applied) {
         if (!journal.isHealthy()) {
-            // After a journal failure, the changes that an earlier checkpoint collected may not be durable. A new
-            // checkpoint would let the journal discard the entries needed to recover those changes.
+            // Take no checkpoint after a journal failure. The failure may have been a failed fsync of a segment, in
+            // which case only the journal still has that data. A checkpoint would let the journal discard it.
             throw new IllegalStateException("the journal has failed; restart mq, which verifies all files");
         }
         long journalBytes = journal.bytesWritten();

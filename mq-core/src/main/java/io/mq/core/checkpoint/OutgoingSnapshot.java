@@ -48,6 +48,8 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     /**
+     * Opens a snapshot of the given checkpointed state.
+     *
      * @param number a number that is unique among the open snapshots
      * @param onClose releases the resources held for the snapshot; it also runs if this method fails
      */

@@ -14,8 +14,8 @@ public record SnapshotPiece(String name, long bytes) {
     static final String IMAGE = "image";
 
     /**
-     * The pattern for segment paths. A topic name may start with a dot, but the mandatory id suffix rules out the
-     * directories {@code .} and {@code ..}.
+     * The pattern for segment paths. A topic directory must end in a hyphen and the topic id, so it cannot be
+     * {@code ..} and lead out of the snapshot directory.
      */
     private static final String SEGMENT =
             "[A-Za-z0-9._-]{1,244}-[0-9]{1,10}/[0-9]{1,10}(\\.[0-9]{1,2})?/[0-9]{20}\\.log";

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
  *
  * @param clusterId empty if the node is not in a cluster or the cluster has not formed yet
  * @param coordinator the cluster coordinator, which proposes the shard leaders
- * @param nodes the reachable nodes and the absent members, sorted by name
+ * @param nodes all reachable nodes, plus the cluster members that are unreachable, sorted by name
  * @param shards the shards, sorted by name
- * @param featureLevel the feature level in effect; all data written is readable by an mq version of this level
+ * @param featureLevel the feature level in effect, which determines the data formats that the cluster may write
  * @param featureLevelKnown the newest level that the responding node supports; higher than {@code featureLevel} until
  *     an upgrade is complete
  */

@@ -25,8 +25,8 @@ public record ClusterStatistics(int presentNodes, List<Shard> shards, Optional<I
      * @param snapshotBytesReceived the bytes received in successful and failed transfers
      * @param snapshotBytesSent the snapshot bytes sent to other nodes
      * @param confirmedIndex the last log index at which this replica's checksum matched a majority
-     * @param mismatchIndex the log index at which this replica's checksum differs from another replica's and is not
-     *     confirmed by a majority; 0 if there is no such index
+     * @param mismatchIndex the log index at which this replica may have diverged, or 0. At that index, another replica
+     *     has a different checksum, and no majority confirms this replica's checksum.
      */
     public record Shard(
             String name,

@@ -9,7 +9,7 @@ public sealed interface Operation {
     /** An operation that every node serves itself, such as a health check. */
     Operation LOCAL = new Local();
 
-    /** Publishes, fetches or settles messages without being a member of a group. */
+    /** A call that publishes, fetches or settles messages without joining a group. */
     Operation MESSAGES = new Messages();
 
     /** Reads or changes the catalog, for example by creating a topic. */
@@ -24,7 +24,8 @@ public sealed interface Operation {
     /**
      * Joins, describes or changes a consumer group.
      *
-     * @param coordinatorKey the group name, or the topic name for a consumer without a group
+     * @param coordinatorKey the name that determines which node is the group coordinator: the group name, or the topic
+     *     name for a consumer without a group
      */
     record Group(String coordinatorKey) implements Operation {}
 

@@ -4,8 +4,8 @@ import io.mq.core.message.TopicKey;
 import java.nio.ByteBuffer;
 
 /**
- * Adds a topic's wrapped encryption key to a shard. If the shard already has the key, the command replaces the stored
- * wrapped bytes. Returns whether the shard already had the key.
+ * Stores a topic's encryption key in a shard, wrapped (encrypted) by a master key. An existing key with the same id is
+ * replaced, which is how keys are rewrapped with a new master key. Returns whether the key already existed.
  */
 public record AddTopicKeyCommand(TopicKey key) implements Command<Boolean> {
 

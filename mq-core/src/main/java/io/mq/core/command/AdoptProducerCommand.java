@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Tells a shard about a producer epoch that the catalog shard has assigned. The receiving shard then refuses batches
- * from earlier epochs. The command is refused if the shard already knows a later epoch.
+ * Copies a producer's new epoch from the catalog shard, which assigns epochs, to another shard. That shard then rejects
+ * the producer's batches from earlier epochs. The command is rejected if the shard already has a later epoch.
  *
  * @param topicId the topic to which the producer will publish
  */

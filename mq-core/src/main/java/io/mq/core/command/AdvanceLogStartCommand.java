@@ -4,9 +4,11 @@ import io.mq.core.message.PartitionId;
 import java.nio.ByteBuffer;
 
 /**
- * Advances a log's start offset, which deletes older messages. The command carries the offset that retention chose, so
- * a journal replay or a replica deletes the same messages regardless of its clock. Messages that a queue group still
- * needs, and pending scheduled messages, are kept.
+ * Advances a log's start offset, which deletes older messages. The start offset never moves past a pending scheduled
+ * message, or past a message that a queue group still needs.
+ *
+ * <p>The command contains an offset instead of a maximum age, so that all replicas and journal replays delete the same
+ * messages regardless of their clocks.
  *
  * @param logStart the first offset to keep; ignored if it is before the current start offset
  */

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
  * Starts a new generation when a partition is assigned to another member of a consumer group. All nodes then refuse
  * offset commits from earlier generations. Returns the new generation.
  *
- * @param after the last generation known to the group coordinator, or 0 if none. The new generation is higher than
- *     {@code after}, even if {@code after} was never stored.
+ * @param after the last generation known to the group coordinator, or 0 if none. The new generation is higher than both
+ *     this number and the generation stored in the shard.
  */
 public record AssignPartitionCommand(String group, PartitionId partition, long after) implements Command<Long> {
 

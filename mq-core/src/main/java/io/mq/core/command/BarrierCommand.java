@@ -3,8 +3,8 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * A no-op command that serves as a read barrier. A node that has applied it has also applied everything committed
- * earlier, even if the node's view of the leader is stale.
+ * A no-op command that serves as a read barrier. A node submits it and waits for the result before reading its local
+ * state. The state then includes everything committed before the barrier, even if the leader has changed.
  */
 public record BarrierCommand() implements Command<Boolean> {
 

@@ -33,8 +33,8 @@ public enum CommandType {
     BARRIER(17, BarrierCommand.class, source -> new BarrierCommand()),
     OPEN_PRODUCER_AFTER(18, OpenProducerCommand.class, OpenProducerCommand::readWithAfter),
     /**
-     * This command was introduced with {@link FeatureLevels#LEVELS}. It is nevertheless allowed at the first level,
-     * because a shard could otherwise never leave that level.
+     * Allowed at the first feature level, although it was introduced only with {@link FeatureLevels#LEVELS}. A shard
+     * needs this command to get from the first level to any other.
      */
     RAISE_LEVEL(19, FeatureLevels.FIRST, RaiseLevelCommand.class, RaiseLevelCommand::read),
     PUT_ACCESS_ENTRY(20, FeatureLevels.SECURITY, PutAccessEntryCommand.class, PutAccessEntryCommand::read),
@@ -72,7 +72,7 @@ public enum CommandType {
     private final int level;
     private final Class<? extends Command<?>> command;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The functions that decode commands are stateless.
+    @SuppressWarnings("ImmutableEnumChecker") // The enum is still immutable, because the function is stateless.
     private final Function<ByteBuffer, ? extends Command<?>> reader;
 
     /** Creates a type that is allowed at every feature level. */

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Replaces a consumer group's settings with a compare-and-set, and creates the group's record if necessary. Returns
  * whether the settings were stored.
  *
- * @param expected the expected current settings; if they were changed concurrently, the command does nothing
+ * @param expected the settings that the caller last read; if the stored settings differ, the command does nothing
  */
 public record ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now)
         implements PackedCommand<Boolean> {

@@ -12,8 +12,9 @@ import java.util.List;
  * Atomically appends copies of a queue's messages to another log in the shard, and records where the copies are. Used
  * to dead-letter messages, to edit them, and to preserve them beyond retention.
  *
- * <p>Returns false and does nothing if any message has changed since the submitter read it. With {@link Purpose#KEEP},
- * however, the command succeeds as long as at least one message is unchanged.
+ * <p>A message can change between the time that it is read for copying and the time that this command is applied. If
+ * any message has changed, the command does nothing and returns false. The exception is {@link Purpose#KEEP}, which
+ * fails only if all messages have changed.
  *
  * @param batch the copies, with one record per source
  */

@@ -2,7 +2,7 @@ package io.mq.core.command;
 
 import java.nio.ByteBuffer;
 
-/** Deletes a consumer group's record and all its offsets. Returns whether the group had any offsets. */
+/** Deletes a consumer group and all its committed offsets. Returns whether the group had any offsets. */
 public record DeleteGroupCommand(String group) implements Command<Boolean> {
 
     @Override

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * Deletes a consumer group's record but keeps its offsets. Does nothing if the group has settings. Returns whether the
- * record was deleted.
+ * Deletes a consumer group's catalog entry (its {@code GroupRecord}) but keeps its offsets. Does nothing if settings
+ * have been configured for the group. Returns whether the entry was deleted.
  *
  * @param createdAt the creation time of the record to delete, so that a newer group with the same name is not deleted
  *     by mistake

@@ -10,7 +10,7 @@ public final class FeatureLevels {
     /** The level of the first release. */
     public static final int FIRST = 1;
 
-    /** Adds feature levels themselves, and the replication of messages larger than 16 MiB. */
+    /** Adds the ability to raise the feature level, and the replication of messages larger than 16 MiB. */
     public static final int LEVELS = 2;
 
     /** Adds users, tokens, access rules and message encryption. */

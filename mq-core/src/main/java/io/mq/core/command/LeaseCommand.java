@@ -8,16 +8,18 @@ import io.mq.core.message.Unpacker;
 import java.util.List;
 
 /**
- * Leases a queue's messages to workers. The command first adds new messages from the log to the backlog, and ends
- * expired leases and delays. It then leases ready messages, and returns a list of them for each {@link LeaseDemand}. If
- * {@code demands} is empty, the command only brings the queue up to date.
+ * Leases a queue's messages to workers.
+ *
+ * <p>The command first brings the queue up to date: it adds the new messages in {@code admission}, and ends the leases
+ * and retry delays that have expired. Then it leases ready messages, and returns one list of messages for each
+ * {@link LeaseDemand}. If {@code demands} is empty, only the first step happens.
  */
 public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands)
         implements PackedCommand<List<List<LeaseCommand.Granted>>> {
 
     /**
-     * The metadata of new messages in an offset range. The submitting node reads the metadata from the log, so that
-     * applying the command needs no disk access. Offsets that the queue has already admitted are ignored.
+     * The new messages to add to the queue, from one offset range of the log. The command carries their metadata, so
+     * that applying it needs no disk read. Offsets that were already added to the queue are ignored.
      *
      * @param to the end of the range, exclusive
      * @param arrivals the messages in the range that pass the group's filter
@@ -65,8 +67,9 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * A message that has been leased to a member.
      *
      * @param content the location of the message's record
-     * @param heldMax the maximum number of messages that the member may hold while it holds this message. The limit is
-     *     reduced after a lease expires, to isolate a message that crashes its worker
+     * @param heldMax the maximum number of unsettled messages that the member may have while this message is leased to
+     *     it. The limit drops each time a lease on this message expires, to isolate a poison message that crashes its
+     *     worker.
      * @param isAlone whether the message must be delivered in a batch of its own
      */
     public record Granted(

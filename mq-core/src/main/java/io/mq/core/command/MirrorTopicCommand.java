@@ -5,7 +5,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
 
 /**
- * Creates a topic's dead-letter topic or adds partitions to it, so that each partition of the topic has a
+ * Creates or extends a topic's dead-letter topic. Afterwards, each partition of the topic has a
  * {@linkplain Topic#mirroring dead-letter partition} in the same shard.
  */
 public record MirrorTopicCommand(int topicId, long now) implements PackedCommand<Topic> {

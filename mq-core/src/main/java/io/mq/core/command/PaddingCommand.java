@@ -3,8 +3,8 @@ package io.mq.core.command;
 import java.nio.ByteBuffer;
 
 /**
- * A no-op command that takes up log space. Used to fill the current Raft log file, because only a full file can be
- * purged.
+ * A no-op command that only takes up log space. The Raft log can purge only full files, so mq fills the current file
+ * with these commands when the entries in that file must be deleted.
  */
 public record PaddingCommand() implements Command<Boolean> {
 

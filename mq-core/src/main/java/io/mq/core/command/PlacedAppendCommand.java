@@ -6,14 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * An append that is journaled by reference. The batch has already been fsynced into its segment, so the journal stores
- * only the batch header, which avoids writing the data twice. This command is applied only during a replay.
+ * The journal's record of a "placed" batch: a large batch that was written and fsynced directly to its segment. To
+ * avoid writing the data twice, the journal stores only the batch header. This command is applied only during a journal
+ * replay, which reads the batch back from the segment.
  *
  * @param header the first {@link RecordBatch#HEADER_BYTES} bytes of the batch, with its offset assigned; never modified
  */
 public record PlacedAppendCommand(PartitionId partition, ByteBuffer header) implements Command<AppendCommand.Appended> {
 
-    /** Converts an append to its by-reference form. The batch must have its offset assigned and be fsynced. */
+    /**
+     * Creates the header-only form of an append. The batch must already have its offset and be fsynced to its segment.
+     */
     public static PlacedAppendCommand of(AppendCommand append) {
         return new PlacedAppendCommand(
                 append.partition(), append.batch().bytes().slice(0, RecordBatch.HEADER_BYTES));

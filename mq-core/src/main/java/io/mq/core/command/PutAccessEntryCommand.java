@@ -10,8 +10,8 @@ import java.util.Optional;
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
 
     /**
-     * The largest entry that mq 0.3.0 can safely store. The checkpoint of that version allows 32,000 bytes per entry.
-     * The remaining bytes are left for a user's password hash, which a separate command may add.
+     * The size of the largest entry that mq 0.3.0 can safely store. That version's checkpoint allows 32,000 bytes per
+     * entry. 300 of those are reserved for a password hash, which a later command may add to a user's entry.
      */
     private static final int SMALL_BYTES_MAX = 31_700;
 
@@ -47,8 +47,8 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     }
 
     /**
-     * Returns the number of heap bytes that this command would add to a policy. Returns 0 for an administrator created
-     * by {@code mq secure}, because the memory limit must never lock that user out.
+     * Returns by how many heap bytes this command would grow the access policy, for the check against the memory limit.
+     * Returns 0 for an administrator created by {@code mq secure}, so that this user can be created even at the limit.
      */
     public long heapGrowth(AccessPolicy policy) {
         if (entry.key().type() == AccessEntry.Type.USER

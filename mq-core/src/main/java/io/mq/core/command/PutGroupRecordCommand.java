@@ -3,7 +3,10 @@ package io.mq.core.command;
 import io.mq.core.message.GroupRecord;
 import java.nio.ByteBuffer;
 
-/** Creates or replaces a consumer group's record, unless the group has settings. Returns whether the record is new. */
+/**
+ * Creates or replaces a consumer group's catalog entry. Does nothing if settings have been configured for the group.
+ * Returns whether the entry is new.
+ */
 public record PutGroupRecordCommand(GroupRecord group) implements Command<Boolean> {
 
     @Override

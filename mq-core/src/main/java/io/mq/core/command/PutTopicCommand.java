@@ -7,10 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * Copies a topic's definition from the catalog shard to another shard, which then creates its share of the partitions.
+ * Copies a topic's definition from the catalog shard to another shard. That shard then creates the partitions that are
+ * assigned to it.
  *
- * <p>If the shard has another topic with the same name, the topic with the higher id wins. The lower id belongs to a
- * topic that has since been deleted from the catalog.
+ * <p>If a topic was deleted and recreated, the shard may already have a topic with this name but a different id. The
+ * shard keeps the topic with the higher id, which is the newer topic.
  *
  * @param hasPlacement whether the command includes the mapping of partitions to shards; if not, the shard computes the
  *     same default mapping as the catalog

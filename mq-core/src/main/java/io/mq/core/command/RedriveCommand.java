@@ -11,7 +11,8 @@ import java.util.Optional;
  * the number of messages that remain to be redriven in this partition.
  *
  * @param offsets the messages to select, or empty to select all
- * @param perSecond the rate of the whole job, shared among its partitions in proportion to their message counts
+ * @param perSecond the maximum number of messages per second for the whole job. Each partition gets a share of this
+ *     rate in proportion to its number of messages.
  * @param jobMessages the number of messages that the job still has to redrive in all partitions, including those that
  *     this command selects
  */

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settles queue messages, for example by acknowledging or rejecting them. Returns the new state of each message, or
- * empty for a settlement that does not apply, such as an ack with an outdated lease.
+ * Settles queue messages, for example by acknowledging or rejecting them. Returns the new state of each message. The
+ * result for a message is empty if its settlement was ignored, such as an ack with an outdated lease.
  */
 public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<MessageSettlement> settlements)
         implements PackedCommand<List<Optional<DeliveryState>>> {
@@ -34,9 +34,9 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         FREE,
         /** Drops a message that is not currently leased. Needs no lease. */
         SKIP,
-        /** Skips a message only if it is dead-lettered. */
+        /** Like {@code SKIP}, but applies only to a dead-lettered message. */
         DISCARD_DEAD,
-        /** Skips a message only if it is parked. */
+        /** Like {@code SKIP}, but applies only to a parked message. */
         DISCARD_PARKED
     }
 

@@ -7,16 +7,17 @@ import java.util.Set;
  * The state machine to which a journal applies its commands, in journal order.
  *
  * <h2>Durability</h2>
- * A command is durable before it is applied, so its effects need no fsync. Appends are the exception: appended batches
- * stay invisible until {@link #reveal}, so an append may be applied first and made durable afterwards, using
- * {@link #forceIntoSegments}.
+ * The journal normally makes a command durable before applying it, so the state machine need not fsync anything. Only
+ * appends may be applied first and made durable afterwards, with {@link #forceIntoSegments}. That is safe because
+ * readers cannot see an appended batch until {@link #reveal} is called.
  *
  * <h2>Threads</h2>
  * Called by one thread at a time.
  *
  * <h2>Failure</h2>
- * A {@link io.mq.core.error.BrokerException} refuses a command, and is as deterministic as any other result. Any other
- * exception means that the state can no longer be trusted, and stops the journal.
+ * The state machine rejects a command by throwing a {@link io.mq.core.error.BrokerException}. Rejections must be
+ * deterministic, like all other results. Any other exception means that the state can no longer be trusted, and stops
+ * the journal.
  */
 public interface StateMachine {
 
@@ -48,7 +49,7 @@ public interface StateMachine {
      * Writes and fsyncs large pending batches directly into their segments, which is cheaper than also writing them to
      * the journal. The batches stay invisible to readers until {@link #reveal} is called.
      *
-     * @param bytesMin the minimum number of pending bytes in a log that justifies a separate fsync
+     * @param bytesMin a log with fewer pending bytes is skipped, because it is not worth an fsync of its own
      * @return an identity set of the fsynced batches, each of which can be journaled as a {@link PlacedAppendCommand}
      */
     default Set<RecordBatch> forceIntoSegments(int bytesMin) {

@@ -6,8 +6,9 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 
 /**
- * Frees heap by writing the due times of a full page of the delay index to the side log that holds the page's scheduled
- * messages. Returns false and does nothing if those due times are no longer on the heap.
+ * Moves the due times of scheduled messages from the heap to disk, to save memory. {@code batch} holds the due times of
+ * one full page of the delay index, and is appended to the same side log as the messages. Returns false and does
+ * nothing if the page's due times are no longer on the heap.
  */
 public record StoreDueTimesCommand(PartitionId log, long page, RecordBatch batch) implements PackedCommand<Boolean> {
 

@@ -34,7 +34,7 @@ public final class Keyring {
 
     private record Unwrapped(int topicId, BatchCipher cipher) {}
 
-    /** @param random must be cryptographically secure */
+    /** @param random the source of topic keys and nonces; must be cryptographically secure */
     public Keyring(List<ConfiguredKey> given, RandomGenerator random) {
         this.given = List.copyOf(given);
         this.masterKeys = given.stream().map(ConfiguredKey::key).toList();
@@ -59,7 +59,10 @@ public final class Keyring {
                 .toList();
     }
 
-    /** Returns the master keys that may have been in use before the given key of the {@link #succession}. */
+    /**
+     * Returns the master keys that may have been in use before the given key. These are all configured keys, except the
+     * given key and those that follow it in the {@linkplain #succession rotation order}.
+     */
     public List<ConfiguredKey> before(long masterKeyId) {
         List<Long> fromThere =
                 succession().stream().dropWhile(id -> id != masterKeyId).toList();
@@ -76,7 +79,7 @@ public final class Keyring {
         return masterKeys.stream().filter(key -> key.id() == masterKeyId).findFirst();
     }
 
-    /** @throws BrokerException {@link Reason#MASTER_KEY_MISSING} */
+    /** @throws BrokerException with {@link Reason#MASTER_KEY_MISSING} if the key is not configured on this node */
     private MasterKey masterKey(long id) {
         return find(id).orElseThrow(() -> missing(id));
     }
@@ -149,7 +152,7 @@ public final class Keyring {
     }
 
     /**
-     * Checks at startup that this node has a master key that its stored data needs.
+     * Checks at startup that a master key is configured. Called for the keys that the stored data is encrypted with.
      *
      * @throws StartupException if the key is not configured
      */

@@ -13,9 +13,17 @@ public interface MasterKey {
     /** Returns a non-zero id that identifies the key without revealing anything about it. */
     long id();
 
-    /** @param context associated data; the same value must be passed to {@link #unwrap} */
+    /**
+     * Encrypts a topic key with this master key.
+     *
+     * @param context associated data; the same value must be passed to {@link #unwrap}
+     */
     byte[] wrap(byte[] context, byte[] key);
 
-    /** @throws GeneralSecurityException if the input was not wrapped by this key with this context */
+    /**
+     * Decrypts a topic key that was wrapped with this master key.
+     *
+     * @throws GeneralSecurityException if the input was not wrapped by this key with this context
+     */
     byte[] unwrap(byte[] context, byte[] wrapped) throws GeneralSecurityException;
 }

@@ -111,7 +111,7 @@ public final class MasterSecrets {
         return new StartupException(StartupFailure.BAD_CONFIGURATION, text);
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // Each secret's buffer wraps a whole array; see parse().
+    @SuppressWarnings("ByteBufferBackingArray") // array() is safe, because parse() wraps a whole array.
     List<ConfiguredKey> keys(RandomGenerator random) {
         return secrets.stream()
                 .map(secret -> new ConfiguredKey(

@@ -30,7 +30,11 @@ public final class Attempts {
                 last -> BrokerException.notLeading("the cluster cannot commit changes at the moment; retry"));
     }
 
-    /** @param finalError maps the last failure to the error that is reported when the retries are exhausted */
+    /**
+     * Runs an operation with retries, and lets the caller choose the error that is reported if all attempts fail.
+     *
+     * @param finalError maps the last failure to the error that is reported when the retries are exhausted
+     */
     public static <T> CompletableFuture<T> of(
             Supplier<CompletableFuture<T>> attempt,
             Predicate<Throwable> isRetriable,

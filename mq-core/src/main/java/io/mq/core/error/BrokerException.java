@@ -44,12 +44,20 @@ public final class BrokerException extends RuntimeException {
         return new BrokerException(reason, message, Map.of(), null, cause);
     }
 
-    /** @param advice what the client can do instead; appended to the message */
+    /**
+     * Creates the error for a request that arrives while this node is shutting down.
+     *
+     * @param advice what the client can do instead; appended to the message
+     */
     public static BrokerException shuttingDown(String advice) {
         return of(Reason.SHUTTING_DOWN, "this node is shutting down; " + advice).retryAfter(RESTART);
     }
 
-    /** @param text a message that explains why this node is not the leader, or where the client should retry */
+    /**
+     * Creates a {@code NOT_LEADER} error, which advises the client to retry after a short delay.
+     *
+     * @param text a message that explains why this node is not the leader, or where the client should retry
+     */
     public static BrokerException notLeading(String text) {
         return of(Reason.NOT_LEADER, text).retryAfter(ELECTION);
     }
@@ -64,7 +72,7 @@ public final class BrokerException extends RuntimeException {
         return new BrokerException(reason, getMessage(), metadata, Objects.requireNonNull(delay), getCause());
     }
 
-    /** Returns a copy whose metadata is the range of corrupt offsets that a read encountered. */
+    /** Returns a copy of this exception that reports a range of corrupt offsets in its metadata. */
     public BrokerException atOffsets(long fromInclusive, long toExclusive) {
         Map<String, String> offsets =
                 Map.of("offset", Long.toString(fromInclusive), "next_offset", Long.toString(toExclusive));

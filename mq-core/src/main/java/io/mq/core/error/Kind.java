@@ -1,8 +1,8 @@
 package io.mq.core.error;
 
 /**
- * The category of a {@link Reason}, modeled on gRPC's canonical status codes. One place in the code maps each kind to a
- * gRPC status, and one maps it to an HTTP status.
+ * The category of a {@link Reason}, modeled on gRPC's canonical status codes. An error's kind determines its gRPC
+ * status and its HTTP status.
  */
 public enum Kind {
     NOT_FOUND,

@@ -11,8 +11,8 @@ public final class NearestName {
     private NearestName() {}
 
     /**
-     * Returns the known name with the smallest edit distance. Case and punctuation are ignored, and each omitted
-     * dot-separated prefix counts as one edit. For example, {@code retention} is two edits from
+     * Returns the known name with the smallest edit distance to {@code name}, ignoring case and punctuation. Leaving
+     * out a leading part of a dotted name counts as one edit. For example, {@code retention} is two edits from
      * {@code mq.topic.retention}.
      *
      * @param editsMax the maximum number of insertions, deletions and substitutions

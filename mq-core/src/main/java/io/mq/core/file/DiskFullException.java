@@ -18,8 +18,7 @@ public final class DiskFullException extends IOException {
 
     /**
      * Returns whether a write failed because the disk is full. The JDK has no exception type for ENOSPC or EDQUOT, so
-     * this method matches the error message. The message depends on the locale, so the method also checks the free
-     * space.
+     * this method looks for their English error messages. As a fallback for other locales, it checks the free space.
      */
     public static boolean explains(Throwable failure, Path file) {
         String text = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);

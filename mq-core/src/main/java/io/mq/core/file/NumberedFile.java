@@ -11,8 +11,8 @@ public final class NumberedFile {
     private NumberedFile() {}
 
     /**
-     * Returns the file name for a number. This avoids {@code String.format}, which would dominate the cost of naming
-     * every segment at startup.
+     * Returns the file name for a number. Pads by hand, because this method runs for every segment at startup and
+     * {@code String.format} is slow.
      *
      * @param number must not be negative
      * @param suffix the file extension, including the dot

@@ -14,9 +14,9 @@ import java.util.Optional;
 /**
  * An exclusive file lock that works both between processes and within this JVM.
  *
- * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file. A locked file must
- * therefore never be opened a second time in this JVM, not even by another deployment in the same application server.
- * Held locks are registered in the system properties, because all class loaders share those.
+ * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file. So this JVM must never
+ * open a locked file a second time, not even to test the lock. Instead, each held lock is recorded in a system
+ * property. Unlike a static field, the property is also visible to other deployments in the same application server.
  */
 final class ProcessLock implements Closeable {
 

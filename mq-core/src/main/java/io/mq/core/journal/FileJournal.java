@@ -62,9 +62,10 @@ public final class FileJournal extends QueuedJournal {
     }
 
     /**
-     * Opens the journal for commands from {@code nextIndex} on. The journal always starts a new file, and never appends
-     * to a file of an earlier process. Older files are discarded, so first run a {@link JournalReplay} and save its
-     * result in a checkpoint.
+     * Opens the journal. The first new command gets the index {@code nextIndex}.
+     *
+     * <p>The journal always starts a new file and discards the existing files. The caller must therefore first run a
+     * {@link JournalReplay} and save the resulting state in a checkpoint.
      *
      * @param housekeeping runs the blocking tasks that preallocate and recycle files
      * @param isRecycling whether to reuse the older files instead of deleting them; a reused file keeps its old content

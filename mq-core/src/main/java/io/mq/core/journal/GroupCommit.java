@@ -8,9 +8,9 @@ import java.util.List;
 /**
  * The commands of one group commit, which are written, fsynced and applied together.
  *
- * <p>Large appends can be {@linkplain StateMachine#forceIntoSegments written directly to their segments}. For that, the
- * commands must be applied before they are durable, which is safe only for appends. A group commit that writes directly
- * to segments therefore contains only appends.
+ * <p>Large appends can be "placed": {@linkplain StateMachine#forceIntoSegments written directly to their segments}
+ * instead of to the journal. Such a group commit is applied before it is durable. It may therefore contain only
+ * appends, because their effect can be hidden from readers until the fsync has finished.
  */
 final class GroupCommit {
 
@@ -70,7 +70,10 @@ final class GroupCommit {
         return entries.size();
     }
 
-    /** Returns the padded size of a journal block that holds all the commands in full. */
+    /**
+     * Returns the size of the journal block for these commands, including padding. Batches count with their full size,
+     * even if only their headers will be journaled.
+     */
     int blockBytes() {
         return JournalBlock.padded(bytes);
     }

@@ -40,8 +40,8 @@ public interface Journal extends Closeable {
     void release(LogPosition through);
 
     /**
-     * Returns the total size of all commands since the journal was opened, including batches written directly to
-     * segments. The growth of this number since the last checkpoint is the amount that a restart would have to replay.
+     * Returns the total size of the commands written since the journal was opened, including batches written directly
+     * to segments. Subtracting the value at the last checkpoint gives the number of bytes that a restart would replay.
      */
     long bytesWritten();
 

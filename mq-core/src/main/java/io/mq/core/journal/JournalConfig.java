@@ -22,7 +22,7 @@ public record JournalConfig(int fileBytes, int groupCommitBytesMax, int queueByt
         }
     }
 
-    /** Returns the size of the largest command that fits into a file, next to the file's header and marker blocks. */
+    /** Returns the maximum size of a command: the size of a journal file, minus the space for headers and markers. */
     public int commandBytesMax() {
         return fileBytes - JournalFile.HEADER_BYTES - 4 * JournalBlock.HEADER_BYTES;
     }

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates, recycles and deletes journal files. A {@code <sequence>.journal} file holds commands, or is ready to. A
- * {@code <sequence>.spare} file is an old journal file kept for reuse, which avoids allocating disk space again.
+ * Creates, recycles and deletes journal files. A {@code <sequence>.journal} file holds commands, or has been
+ * preallocated for future commands. A {@code <sequence>.spare} file is an old journal file that is kept for reuse,
+ * which avoids allocating disk space again.
  *
  * <p>Not thread-safe. {@link JournalFiles} synchronizes access.
  */

@@ -37,8 +37,9 @@ final class JournalFiles implements Closeable {
     private final Deque<FullFile> full = new ArrayDeque<>();
 
     /**
-     * Whether the current file contains an fsynced block. Until then the newest full file must be kept, because
-     * recovery needs at least one block to determine the journal's last index. Guarded by {@code this}.
+     * Whether at least one block of the current file has been fsynced. While this is false, the previous file must not
+     * be discarded, because recovery would find no block from which to read the last command index. Guarded by
+     * {@code this}.
      */
     private boolean isCurrentProven;
 

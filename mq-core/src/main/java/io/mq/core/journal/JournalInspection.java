@@ -21,7 +21,8 @@ public final class JournalInspection {
      * @param firstIndex the index of the first command in the first intact block, or 0 if no block is intact
      * @param nextIndex the index that follows the last intact block
      * @param bytes the total size of the intact blocks
-     * @param damage describes a corrupt file header, or the first corrupt block that is followed by an intact block
+     * @param damage describes the first corruption found, if any. An invalid block counts as corrupt only if an intact
+     *     block follows it; otherwise it may be a torn write.
      */
     public record Report(Path file, long firstIndex, long nextIndex, int blocks, long bytes, Optional<String> damage) {}
 

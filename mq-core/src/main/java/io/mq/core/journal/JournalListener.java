@@ -10,7 +10,8 @@ public interface JournalListener {
      *
      * @param bytes the number of bytes written to the journal
      * @param placedBytes the size of the batches that were fsynced directly into their segments
-     * @param forceNanos the time taken by the journal's fsync, plus the time to write and fsync those batches
+     * @param forceNanos the time spent on the journal's fsync, plus the time spent writing and fsyncing batches
+     *     directly to segments
      */
     void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos);
 

@@ -45,7 +45,10 @@ public final class JournalReplay {
     private long commands;
     private long bytes;
 
-    /** The first unreadable position after the last intact block, or null if there is no such position. */
+    /**
+     * The position at which the replay first failed to read a block, for error messages. Reset to null by each intact
+     * block.
+     */
     private Place gap;
 
     /** The position of the end marker in the most recently read file, or null if that file has no end marker. */

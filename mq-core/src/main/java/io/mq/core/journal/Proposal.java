@@ -37,7 +37,7 @@ public final class Proposal {
         this.onAnswered = onAnswered;
     }
 
-    /** Encodes the commands as a {@link JournalBlock}, so that the entry carries a checksum between nodes. */
+    /** Encodes the commands as a {@link JournalBlock}, whose checksum lets the other nodes verify the entry. */
     private static ByteBuffer encode(GroupCommit groupCommit) {
         ByteBuffer entry = ByteBuffer.allocate(groupCommit.blockBytes()).order(ByteOrder.LITTLE_ENDIAN);
         JournalBlock.begin(entry);

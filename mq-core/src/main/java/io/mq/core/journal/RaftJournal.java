@@ -154,15 +154,15 @@ public final class RaftJournal extends QueuedJournal {
             inFlight.remove(self[0]);
             queue.settle(groupCommit);
         };
-        // Release the permit only after the futures are completed. awaitNoneInFlight() takes a free permit to mean that
-        // the proposal's callers have their results.
+        // Release the in-flight permit only after the commands' futures have completed, so that awaitNoneInFlight()
+        // cannot return while a caller is still waiting for its result.
         Proposal proposal = new Proposal(groupCommit, onSettled, mayBeInFlight::release);
         self[0] = proposal;
         inFlight.add(proposal);
         log.propose(proposal);
         if (!isHealthy()) {
-            // If the journal failed just before this proposal was added to inFlight, stop() did not see the proposal.
-            // So fail the proposal here.
+            // The journal has failed concurrently. stop() fails all proposals in inFlight, but it may have run before
+            // this proposal was added, so fail the proposal here as well.
             proposal.doubt(queue.failure());
         }
     }

@@ -4,8 +4,8 @@ package io.mq.core.journal;
  * The limits of a {@link RaftJournal}.
  *
  * @param commandBytesMax the maximum size of a command
- * @param entryBytesMax the maximum size of a Raft log entry, unless a single command is larger; large entries are
- *     efficient, because the cost of an entry hardly depends on its size
+ * @param entryBytesMax the maximum size of a Raft log entry, unless a single command is larger. Most of the cost of an
+ *     entry is fixed, so larger entries give more throughput.
  * @param queueBytesMax the maximum total size of the uncommitted commands; further commands are refused
  * @param entriesInFlightMax the maximum number of entries being replicated at once; further commands accumulate for the
  *     next entry

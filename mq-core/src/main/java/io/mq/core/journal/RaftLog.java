@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 public interface RaftLog extends Closeable {
 
     /**
-     * The Raft log starts a new file when the current file reaches this size, or earlier. Old entries are deleted only
-     * in whole files.
+     * The maximum size of a Raft log file before the log rolls over to a new file. The log purges old entries only by
+     * deleting whole files.
      */
     int FILE_BYTES_MAX = 1 << 20;
 
@@ -46,9 +46,10 @@ public interface RaftLog extends Closeable {
         void apply(LogPosition position, Proposal own);
 
         /**
-         * Installs a snapshot that covers all entries up to a position. Used when those entries are no longer available
-         * from the log. Entries up to the position are ignored afterwards. Does nothing if the replica has already
-         * reached the position.
+         * Installs a snapshot that covers all entries up to {@code position}. The replica ignores those entries if they
+         * arrive later. Does nothing if the replica has already reached the position.
+         *
+         * <p>A replica needs a snapshot when it lags so far behind that the log no longer has its missing entries.
          *
          * @param change replaces the state while no entry is being applied; if it throws, the replica fails
          * @return the position of the last entry that the replica now contains

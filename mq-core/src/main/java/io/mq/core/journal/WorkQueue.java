@@ -95,7 +95,7 @@ final class WorkQueue {
     void drain() {
         isDraining = true;
         try {
-            // This no-op runs only after all previously submitted commands have completed.
+            // Queue a no-op and wait for it. It runs only after all earlier commands have completed.
             view(position -> position).join();
         } catch (CompletionException closed) {
             // The journal thread has already exited, so all futures are complete.
@@ -109,7 +109,10 @@ final class WorkQueue {
         wake();
     }
 
-    /** Refuses new commands with the given cause. The journal thread must fail the commands already queued. */
+    /**
+     * Records that the journal has failed, so that new commands are rejected. This method does not fail the commands
+     * that are already queued; the journal thread must do that.
+     */
     void fail(Throwable cause) {
         failure = cause;
     }
@@ -135,7 +138,7 @@ final class WorkQueue {
         return queue.poll();
     }
 
-    /** Moves commands from the head of the queue into a group commit, for as long as the group accepts them. */
+    /** Moves commands from the head of the queue into a group commit, up to the first item that cannot be added. */
     GroupCommit pollInto(GroupCommit groupCommit) {
         while (queue.peek() instanceof Entry<?> next && groupCommit.add(next)) {
             queue.poll();

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * The settings of a consumer group. Only {@code kind} and {@code filter} apply to log groups.
  *
  * @param filter a message selector, or the empty string for all messages
- * @param prefetch the maximum number of unsettled messages for a subscriber that cannot set its own limit
+ * @param prefetch the maximum number of unsettled messages per worker, if the worker does not specify its own limit
  */
 public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease, int prefetch, RetryPolicy retries) {
     public static final int PREFETCH_MAX = 100_000;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The topic settings, other than retention limits, that control how long messages are delivered and kept.
+ * The topic settings for message expiry and for keeping unsettled messages.
  *
  * @param ttl how long a message can be delivered, in whole milliseconds; zero means as long as it is stored
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled

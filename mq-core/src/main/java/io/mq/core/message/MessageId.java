@@ -1,8 +1,8 @@
 package io.mq.core.message;
 
 /**
- * Formats the id of a stored message: {@code <topic id>-<partition>-<offset>}. The id is unique within a data directory
- * because topic ids are never reused. It is derived, so it takes no space in the log.
+ * Formats the id of a stored message: {@code <topic id>-<partition>-<offset>}. The id is unique within a data
+ * directory, because topic ids are never reused. It is computed on demand and not stored in the log.
  */
 public final class MessageId {
 

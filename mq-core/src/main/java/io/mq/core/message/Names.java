@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Validates the names that clients choose for topics, consumer groups and consumers. */
 public final class Names {
 
-    /** The maximum name length: the file system's limit for a file name, minus space for the storage layer's suffix. */
+    /** The maximum name length. Names are used in file names, which are limited to 255 bytes including a suffix. */
     public static final int CHARS_MAX = 249;
 
     /** Appended to a topic's name to form the name of its dead-letter topic. */

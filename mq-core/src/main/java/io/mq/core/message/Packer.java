@@ -35,8 +35,9 @@ public final class Packer {
     }
 
     /**
-     * Returns the string as it will be after deserialization, that is, with unpaired surrogates replaced. The node that
-     * proposes a command must apply the same value as the replicas that deserialize it.
+     * Returns the string after a round trip through UTF-8, which replaces unpaired surrogates with '?'. Commands must
+     * normalize their strings this way. Otherwise the leader would apply the original string, while its followers would
+     * apply a different, deserialized string.
      */
     public static String asStored(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);

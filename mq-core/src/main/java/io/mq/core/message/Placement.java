@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Maps the partitions of a topic to shards.
+ * Maps the partitions of a topic to shards. Each partition is a list of parts, and a part is a range of offsets that
+ * one shard holds.
  *
  * <p>Serialized as the partition count (4 bytes), followed for each partition by its number of parts (4 bytes) and each
  * part's first offset (8 bytes) and shard (4 bytes).
@@ -31,10 +32,12 @@ public record Placement(List<List<Part>> partitions) {
     }
 
     /**
-     * Returns a placement for {@code count} partitions. Existing partitions keep their shards. New partitions are
-     * assigned round-robin. The first shard depends on the topic id, so that single-partition topics do not all land in
-     * one shard. This rule must not change, because it also determines the shards of topics that were stored without a
-     * placement.
+     * Returns a placement for {@code count} partitions, in which existing partitions keep their shards. A new partition
+     * goes to shard {@code (topicId + partition) % shards}. Adding the topic id spreads single-partition topics over
+     * all shards.
+     *
+     * <p>Never change this formula. Older topics were stored without a placement, and rely on it to find their
+     * partitions.
      */
     Placement resized(int count, int topicId, int shards) {
         if (count == partitions.size()) {

@@ -34,7 +34,7 @@ public record RetryPolicy(
     /**
      * Returns the delay before the next attempt.
      *
-     * @param dice any number; it determines a jitter of up to 20 % in either direction
+     * @param dice a pseudo-random number that selects the jitter, which is up to 20 % in either direction
      */
     public long backoffMillis(int failedAttempts, long dice) {
         long millis = backoff.toMillis();

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The kinds of side log that a partition can have. A side log is in the partition's shard and is encrypted with the
- * topic's key. Scheduled messages go to different side logs depending on their delay. Otherwise one message due next
- * year would prevent the deletion of segments full of short-delay messages. Stored by ordinal.
+ * The kinds of side log. A side log is an internal log that belongs to a partition. It is stored in the same shard and
+ * encrypted with the same topic key. Stored by ordinal.
+ *
+ * <p>Scheduled messages are split over several side logs by the length of their delay. In a single log, one message
+ * that is due next year would block the deletion of all later segments for a year.
  */
 public enum SideLogKind {
     /**

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * @param segmentBytes the size at which a partition's log starts a new segment; fixed at creation, because replicas
  *     with different values would store different files
  * @param shards the number of shards over which new partitions are distributed; fixed at creation
- * @param placement the shard of each partition. The constructor places any missing partitions. With a single shard the
- *     placement is empty, and all partitions are in shard 0.
+ * @param placement the shard of each partition. The constructor assigns a shard to any partition that is not listed.
+ *     With a single shard the placement is empty, and all partitions are in shard 0.
  */
 public record Topic(
         int id,
@@ -69,9 +69,9 @@ public record Topic(
     }
 
     /**
-     * Called on a dead-letter topic. Returns the partition that receives the dead letters from the given partition of
-     * {@code origin}. Both partitions must be in the same shard, and the partition with the same number is preferred.
-     * The result may be empty until {@link #mirroring} has added the missing partitions.
+     * Returns the partition of this dead-letter topic that receives the dead letters from a partition of
+     * {@code origin}. The result is in the same shard as the source partition, and has the same number if possible.
+     * Returns empty if {@link #mirroring} has yet to add a suitable partition.
      */
     public Optional<PartitionId> counterpart(Topic origin, int partition) {
         return partition >= partitions

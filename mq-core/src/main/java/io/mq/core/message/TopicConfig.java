@@ -31,7 +31,7 @@ public record TopicConfig(
 
     public TopicConfig {
         require("retention", retention.isEmpty() || isKeepable(retention.get()), "be from 1 ms to 2^63-1 ms");
-        // The journal stores milliseconds, so any finer precision would be lost at a restart.
+        // Truncate to milliseconds, as the journal does, so that the value is the same after a restart.
         retention = retention.map(given -> Duration.ofMillis(given.toMillis()));
         require("retention_bytes", retentionBytes.isEmpty() || retentionBytes.getAsLong() > 0, "be positive");
         require("message_bytes_max", messageBytesMax.isEmpty() || messageBytesMax.getAsInt() > 0, "be positive");

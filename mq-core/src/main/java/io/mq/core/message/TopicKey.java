@@ -3,7 +3,7 @@ package io.mq.core.message;
 import java.nio.ByteBuffer;
 
 /**
- * A key that encrypts a topic's messages. It is wrapped by a master key and cannot be used without that key.
+ * A key that encrypts a topic's messages. The key is stored wrapped (encrypted) by a master key.
  *
  * @param id unique across all topics
  * @param masterKeyId the id of the master key that wraps this key

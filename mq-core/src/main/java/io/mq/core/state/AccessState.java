@@ -54,8 +54,8 @@ public final class AccessState implements StatePart {
     }
 
     /**
-     * Returns whether this entry is an administrator from {@code mq secure} that has already been created. A lagging
-     * node may submit the same entry again, and that must not undo later changes to the password or roles.
+     * Returns whether this entry would create the administrator from {@code mq secure} a second time. A lagging node
+     * may submit such a duplicate. It must be ignored, because it would undo later changes to the password or roles.
      */
     private boolean isMadeAlready(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.USER) {
@@ -66,7 +66,10 @@ public final class AccessState implements StatePart {
                 && policy.user(entry.key().name()).map(User::origin).equals(Optional.of(origin));
     }
 
-    /** Refuses a token whose owner does not exist. Such a token would be valid for the next user with the same name. */
+    /**
+     * Rejects a token whose owner does not exist. If a user with the owner's name were created later, the token would
+     * grant that user's permissions.
+     */
     private void requireOwner(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.TOKEN) {
             return;
@@ -106,7 +109,8 @@ public final class AccessState implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        // Keep the access rules: they refer to topic names, and so also apply to a future topic with this name.
+        // Delete only the record of who created the topic. Access rules are kept, because they refer to topics by name
+        // and also apply to a future topic with this name.
         delete(new AccessEntry.Key(AccessEntry.Type.TOPIC_CREATOR, topic.name()));
     }
 }

@@ -28,8 +28,8 @@ public final class AppliedChecksum implements StatePart {
     private static final String NUMBER = "applied_checksum";
 
     /**
-     * The number of entries between samples. Replicas take checkpoints at different indexes, so they need samples at
-     * common indexes to compare.
+     * A replica remembers its checksum once per this many entries. Replicas are rarely at the same index at the same
+     * time, so they compare these samples, which all replicas take at the same indexes.
      */
     private static final int SAMPLE_ENTRIES = 64;
 
@@ -52,7 +52,7 @@ public final class AppliedChecksum implements StatePart {
     /** Guarded by {@code this}. */
     private long checksum;
 
-    /** A hash of the command results since the last entry or checkpoint. */
+    /** A hash of the command results of the entry being applied. Reset after each entry and at each checkpoint. */
     private long answers;
 
     private boolean hasChanged;
@@ -150,8 +150,8 @@ public final class AppliedChecksum implements StatePart {
             level.keep(NUMBER, checksum);
         }
         hasChanged = false;
-        // A single node replays its journal before it forms a cluster. The results of those commands belong to no Raft
-        // entry, so keep them out of the checksum.
+        // Discard the results of commands that were applied outside a Raft entry, because other replicas do not have
+        // them. Such results arise when a single node replays its local journal before it forms a cluster.
         answers = 0;
     }
 

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The backlogs of a shard, one per queue group and partition. A backlog starts at the group's committed offset, and is
- * deleted together with that offset.
+ * The backlogs of a shard. A backlog tracks the delivery state of the messages of one queue group in one partition. It
+ * starts at the group's committed offset, and is deleted when that offset is deleted.
  *
  * <p>Modified only by the state machine thread; any thread may read.
  */
@@ -56,8 +56,8 @@ public final class Backlogs implements StatePart, LogUser {
     }
 
     /**
-     * Returns a queue's backlog, or empty if the group has no offset in the partition. Until a command has been applied
-     * to the queue, each call creates a new temporary backlog.
+     * Returns a queue's backlog, or empty if the group has no committed offset in the partition. A backlog is stored
+     * only when the first command changes it. Before that, each call returns a new, temporary backlog.
      */
     public Optional<Backlog> find(QueueId queue) {
         return findStored(queue)
@@ -188,8 +188,8 @@ public final class Backlogs implements StatePart, LogUser {
     }
 
     /**
-     * Updates the backlogs whose dead letters were stored in the deleted topic. The topic's own backlogs have already
-     * been removed together with their offsets.
+     * If the deleted topic is a dead-letter topic, notifies the source topic's backlogs that their dead letters are
+     * gone. The deleted topic's own backlogs need no work here, because {@code GroupOffsets} has already removed them.
      */
     @Override
     public void removeTopic(Topic topic) {

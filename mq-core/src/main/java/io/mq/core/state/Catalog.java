@@ -29,8 +29,8 @@ public final class Catalog implements StatePart {
     public static final StateTable<Integer, Topic> TOPICS = new TopicRows();
 
     /**
-     * The topics' lifetime settings. They have a separate table, so that older versions of mq can still read topic
-     * rows.
+     * The checkpoint table of each topic's TTL and keep-unsettled setting. These are not in the topic rows, so that
+     * older versions of mq can still read those rows.
      */
     public static final StateTable<Integer, Lifetime> LIFETIMES =
             new TopicBytesRows<>("topic_lifetime", 7, Lifetime::toBytes, Lifetime::fromBytes);
@@ -216,8 +216,9 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
-        // Startup removes a topic's directory only if hasDeleted() returns true, which requires nextId to be above the
-        // topic's id. Only the catalog shard assigns ids, so the other shards must advance nextId here.
+        // Make sure that hasDeleted() returns true for this topic, so that startup removes any files left of it. That
+        // requires nextId to be above the topic's id. Only the catalog shard advances nextId when it creates a topic,
+        // so the other shards do it here.
         nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);

@@ -20,9 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The delay index of one side log, which tracks the pending scheduled messages and their due times. The index is
- * divided into pages of consecutive offsets. The due times of a full page are moved into the side log itself, so the
- * heap keeps only one bit per message and the page's earliest due time.
+ * Tracks which scheduled messages in one side log are still pending, and when they are due.
+ *
+ * <p>The index is divided into pages of 1,024 consecutive offsets. To save heap, the due times of a full page are
+ * written to the side log as a record. For such a page, the heap holds only the earliest due time and one "pending" bit
+ * per message.
  *
  * <p>Modified only by the state machine thread; any thread may read.
  */
@@ -32,8 +34,9 @@ public final class DelayIndex {
     private static final int PAGE_HEAP_BYTES = 300;
 
     /**
-     * The maximum number of pages that {@link #due} returns. One command cannot take messages from this many pages. The
-     * limit therefore never causes a message to be published ahead of an earlier message in a page that was left out.
+     * The maximum number of pages that {@link #due} returns. It must exceed the number of pages that
+     * {@code DueMessages} reads for one command. Otherwise a message could be published ahead of an earlier message
+     * whose page was not returned.
      */
     private static final int DUE_PAGES_MAX = 300;
 
@@ -69,8 +72,8 @@ public final class DelayIndex {
         long storedAt = ON_HEAP;
 
         /**
-         * The due times by position in the page. Empty if they have been moved to the side log, or if the page is full
-         * and all its messages are due at {@link #nextDue}.
+         * The due times, by position in the page. The array is empty in two cases: the times have been moved to the
+         * side log, or the page is full and all its messages are due at {@link #nextDue}.
          */
         long[] dueTimes = {};
 
@@ -226,9 +229,9 @@ public final class DelayIndex {
     }
 
     /**
-     * Returns the offset of the first pending message, or {@link Long#MAX_VALUE} if there is none. A page's due times
-     * are appended to the side log after the page's messages, so retaining the log from this offset also retains the
-     * due times.
+     * Returns the offset of the first pending message, or {@link Long#MAX_VALUE} if there is none. The side log must be
+     * retained from this offset on. That also retains the records with the due times, because each such record comes
+     * after the messages that it describes.
      */
     public synchronized long firstWaiting() {
         return pages.isEmpty()
@@ -237,7 +240,7 @@ public final class DelayIndex {
                         + pages.firstEntry().getValue().waiting.nextSetBit(0);
     }
 
-    /** Returns whether {@link #due} or {@link #full} may return any pages. */
+    /** Returns whether a message may be due, or a full page is waiting to have its due times moved to disk. */
     public synchronized boolean hasWork(long now) {
         return nextDue <= now || onHeap.size() > 1;
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The assignment generation for each consumer group and partition. The generation increases whenever the partition is
- * assigned or the group seeks. A commit from an earlier generation is refused, which fences the previous owner even if
- * that consumer's node is unaware of the change.
+ * assigned to a consumer, and whenever the group seeks. Offset commits from earlier generations are rejected. This
+ * fences the partition's previous consumer, even if its node has not learned of the reassignment yet.
  *
  * <p>Modified only by the state machine thread; any thread may read.
  */
@@ -38,7 +38,10 @@ public final class Generations {
         return next;
     }
 
-    /** Fences the current owner by incrementing the generation. Does nothing if there is no generation yet. */
+    /**
+     * Increments the generation, so that commits from the partition's current consumer are rejected. Does nothing if
+     * there is no generation yet.
+     */
     void end(GroupOffset.Key key) {
         if (latest.containsKey(key)) {
             next(key, 0);

@@ -34,7 +34,8 @@ public final class GroupOffsets implements StatePart {
     public static final StateTable<GroupOffset.Key, GroupOffset> OFFSETS = new GroupOffsetRows();
 
     /**
-     * The estimated heap size of an offset with its generation, delivery counters and overview row, excluding strings.
+     * The estimated heap cost of one committed offset, excluding strings. It includes the other data kept per group and
+     * partition: the generation, the delivery counters and a row in the overview.
      */
     private static final int OFFSET_BYTES = 400;
 
@@ -119,8 +120,8 @@ public final class GroupOffsets implements StatePart {
         SegmentLog log = logs.require(command.partition());
         GroupOffset.Key key = new GroupOffset.Key(command.group(), command.partition());
         if (find(command.group(), command.partition()).isEmpty()) {
-            // A partition is assigned only after the group has an offset in it, so the group must have been deleted in
-            // between. A generation cannot exist without an offset, so store a new offset at the start of the log.
+            // The group has no offset here, so it was deleted after this command was submitted. A generation may exist
+            // only together with an offset, so recreate the offset at the start of the log.
             change(new GroupOffset(command.group(), command.partition(), log.start(), "", GroupOffset.NEVER));
         }
         long generation = generations.next(key, command.after());

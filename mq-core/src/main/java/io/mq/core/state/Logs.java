@@ -106,7 +106,8 @@ public final class Logs implements StatePart {
 
     private long use(UseMasterKeyCommand command) throws IOException {
         if (keys.masterKeyId().isEmpty()) {
-            // Roll every log, so that no segment mixes plaintext and encrypted batches.
+            // Encryption is being enabled. Start a new segment in every log, so that no segment mixes plaintext and
+            // encrypted batches.
             for (Map.Entry<PartitionId, SegmentLog> each : byPartition.entrySet()) {
                 each.getValue().startSegment();
                 changed.put(each.getKey(), each.getValue());
@@ -127,7 +128,10 @@ public final class Logs implements StatePart {
         users.add(user);
     }
 
-    /** Appends a batch for another part of the state, and returns its base offset. Creates a side log on first use. */
+    /**
+     * Appends a batch that the broker generated, such as dead letters, and returns its base offset. If the target is a
+     * side log that does not exist yet, creates it.
+     */
     long append(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
         if (!byPartition.containsKey(log)) {
             require(log.main());
@@ -172,8 +176,8 @@ public final class Logs implements StatePart {
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
-        // Tell the queues the requested start offset, even if the log cannot advance that far yet, so that they drop
-        // the old messages that they do not need. Otherwise a busy queue would keep leasing messages that are past
+        // First let the queues drop their messages before the requested start offset. Then advance the log as far as
+        // the remaining messages allow. Without the first step, a busy queue would keep leasing messages that are past
         // retention, and those leases would block retention indefinitely.
         long wanted = Math.min(command.logStart(), log.state().end());
         users.forEach(user -> user.truncated(command.partition(), wanted));
@@ -183,7 +187,9 @@ public final class Logs implements StatePart {
         return new Advanced(log.start());
     }
 
-    /** Implements {@link ShardState#reveal()}. */
+    /**
+     * Writes appended batches to their segments and makes them visible to readers. Returns false if the disk is full.
+     */
     boolean reveal() throws IOException {
         Iterator<Map.Entry<PartitionId, SegmentLog>> remaining =
                 unrevealed.entrySet().iterator();
@@ -200,7 +206,7 @@ public final class Logs implements StatePart {
         return true;
     }
 
-    /** Implements {@link ShardState#forceIntoSegments}. */
+    /** Writes and fsyncs large pending batches directly to their segments. See {@link ShardState#forceIntoSegments}. */
     Set<RecordBatch> forceIntoSegments(int bytesMin) throws IOException {
         Set<RecordBatch> forced = Collections.newSetFromMap(new IdentityHashMap<>());
         for (SegmentLog log : unrevealed.values()) {

@@ -14,7 +14,7 @@ final class PageRows extends StateTable<PageKey, ByteBuffer> {
         super(name, 7);
     }
 
-    /** Groups a table's pages by owner, and then by page number. */
+    /** Groups a table's pages by their owner (a queue or a side log), and then by page number. */
     static <T> Map<T, Map<Long, ByteBuffer>> byOwner(Map<PageKey, ByteBuffer> rows, Function<PageKey, T> owner) {
         return rows.keySet().stream()
                 .collect(Collectors.groupingBy(owner, Collectors.toMap(PageKey::number, rows::get)));

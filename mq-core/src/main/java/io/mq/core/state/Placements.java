@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Saves the partition-to-shard mapping of multi-shard topics in checkpoints. Older versions of mq do not know this
- * table, so mappings are held in memory until the shard reaches {@link FeatureLevels#SCALE_OUT}.
+ * Saves in checkpoints which shard holds each partition of a multi-shard topic. Nothing is saved until the shard
+ * reaches {@link FeatureLevels#SCALE_OUT}, because older versions of mq cannot read this checkpoint table.
  */
 public final class Placements implements StatePart {
 

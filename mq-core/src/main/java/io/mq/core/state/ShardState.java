@@ -70,8 +70,8 @@ public final class ShardState implements StateMachine {
                 delayIndexes,
                 producers,
                 logs,
-                // The checksum saves its value in the feature level's checkpoint table, so the checksum must come
-                // first.
+                // checksum must precede level: at a checkpoint, checksum writes its value into a table that level then
+                // saves.
                 checksum,
                 level,
                 access,
@@ -248,8 +248,8 @@ public final class ShardState implements StateMachine {
     /**
      * Returns the changes since the last call, for the next checkpoint.
      *
-     * @return empty if applied batches are still unwritten because the disk is full. A checkpoint must not cover
-     *     unwritten batches.
+     * @return the changes, or empty if a full disk has kept applied batches from being written to their segments. No
+     *     checkpoint may be taken then, because the journal has the only durable copy of those batches.
      */
     public Optional<StateDelta> takeDelta(LogPosition applied) {
         if (logs.hasUnrevealed()) {

@@ -25,7 +25,7 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
         this(applied, nextTopicId, Map.of());
     }
 
-    /** Returns a copy of this image with the given rows in a previously empty table. */
+    /** Returns a copy of this image in which the table has the given rows. The table must be empty in this image. */
     public <K, V> StateImage with(StateTable<K, V> table, Map<K, V> rows) {
         if (rows.isEmpty()) {
             return this;

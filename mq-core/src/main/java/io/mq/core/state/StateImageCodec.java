@@ -11,8 +11,11 @@ import java.util.Map;
  * Encodes a shard's state for a snapshot that is sent to another node.
  *
  * <p>The header holds the format version (4 bytes), the term and index of the last command (8 bytes each) and the next
- * topic id (4 bytes). Each table of {@link StateTables#ALL} that exists in that version follows, as a row count and the
- * rows. The encoder uses the oldest version that can represent the state, so that older nodes can read the snapshot.
+ * topic id (4 bytes). The tables follow in the order of {@link StateTables#ALL}, each as a row count and the rows.
+ * Tables that are newer than the format version are left out.
+ *
+ * <p>The encoder uses the oldest format version that can represent the state, so that older nodes can read the
+ * snapshot.
  */
 public final class StateImageCodec {
 

@@ -50,6 +50,9 @@ public interface StateListener {
     /** Called when any node has started a new assignment generation for a group and partition. */
     default void assigned(String group, PartitionId partition) {}
 
-    /** Called when a queue may have new ready messages, or its members may hold fewer leases. */
+    /**
+     * Called when a queue has changed. More deliveries may now be possible, because messages have become ready or
+     * leases have ended.
+     */
     default void queueChanged(QueueId queue) {}
 }

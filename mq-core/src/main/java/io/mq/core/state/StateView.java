@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A combined read-only view of all shards on a node. Shard 0 holds the catalog. A topic or partition becomes visible
- * only when all shards know it.
+ * A combined read-only view of all shards on a node. A topic is created in shard 0, the catalog shard, and then copied
+ * to the other shards. This view shows a new topic or partition only after all shards have their copy.
  *
  * <p>Thread-safe, but not a consistent snapshot, because each shard changes independently.
  */
@@ -76,8 +76,9 @@ public final class StateView {
      * Returns the topic with the given name.
      *
      * @param field the request field that supplied the name, for use in the error message
-     * @throws BrokerException with {@link Reason#TOPIC_NOT_FOUND} if the topic does not exist. An invalid name causes
-     *     {@link Reason#INVALID_NAME} instead, so that the error never repeats unbounded input.
+     * @throws BrokerException with {@link Reason#TOPIC_NOT_FOUND} if the topic does not exist, or with
+     *     {@link Reason#INVALID_NAME} if the name is invalid. Validating the name keeps arbitrarily long input out of
+     *     the error message.
      */
     public Topic requireTopic(String field, String name) {
         return topic(name).orElseThrow(() -> Catalog.notFound(field, name));
@@ -227,8 +228,8 @@ public final class StateView {
     }
 
     /**
-     * Like {@link #backlog}, but also returns empty if the group has not read from the partition yet. This avoids
-     * creating a temporary backlog for callers that only look for existing messages.
+     * Returns a group's backlog in a partition, or empty if the group has not read from the partition yet. Unlike
+     * {@link #backlog}, this method does not create a temporary, empty backlog in that case.
      */
     public Optional<Backlog> storedBacklog(String group, Topic topic, int partition) {
         return shards.get(topic.shardOf(partition))

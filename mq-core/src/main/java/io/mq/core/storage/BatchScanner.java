@@ -88,9 +88,9 @@ final class BatchScanner {
     }
 
     /**
-     * Tries to skip a batch with a corrupt header. A header stores the batch size twice, so one copy survives a bit
-     * flip. Searching for the next header instead would be unsafe, because a payload can contain bytes that look like a
-     * header.
+     * Tries to skip a batch with a corrupt header, by jumping ahead by the batch's size. The header stores that size
+     * twice, so this method tries both values. It does not scan for the next header, because a payload can contain
+     * bytes that look like a header.
      */
     private boolean tryStepOver() throws IOException {
         int damagedAt = position;

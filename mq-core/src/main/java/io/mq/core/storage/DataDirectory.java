@@ -47,8 +47,8 @@ public final class DataDirectory implements Closeable {
     private static final String LOCK = "lock";
 
     /**
-     * The entries allowed in a directory that has no {@code node.properties} yet. They are created before the first
-     * start, or left by an interrupted first start.
+     * The files and directories that may exist in a new data directory before {@code node.properties} is written. Any
+     * other entry means that the directory does not belong to mq.
      */
     private static final Set<String> BEFORE_STAMP = Set.of(LOCK, STAMP + ".tmp", "runtime", "security", "lost+found");
 

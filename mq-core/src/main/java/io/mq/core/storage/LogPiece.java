@@ -3,7 +3,7 @@ package io.mq.core.storage;
 import io.mq.core.file.CorruptFileException;
 import java.io.IOException;
 
-/** A segment as seen by retention, which deletes only whole segments. */
+/** A segment with the information that retention needs to decide whether to delete it: its size, age and end offset. */
 public final class LogPiece {
 
     private final LogSegment segment;
@@ -47,9 +47,9 @@ public final class LogPiece {
         try {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
-            // The segment is unreadable. If it is corrupt, return false, so that the next segment's timestamp decides;
-            // otherwise retention would never delete it. If its file was only replaced during the read, return true,
-            // which keeps the segment until the next retention run.
+            // If the read failed because a rewrite replaced the file, return true, which keeps the segment until the
+            // next retention run. Otherwise the segment is really corrupt. Return false then, so that retention can
+            // still delete it once the next segment's first record is old enough.
             return segment.isReplaced();
         }
     }

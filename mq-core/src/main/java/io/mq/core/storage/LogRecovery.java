@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recovers a log's files at startup, so that they match the checkpoint plus the journal replay. Data written after the
- * checkpoint is kept during the replay, because large batches are stored only in the segments and the journal just
- * refers to them. After the replay, any data that no command accounts for is truncated. Such data was never
- * acknowledged.
+ * Recovers a log's files at startup, so that they match the checkpoint plus the replayed journal.
+ *
+ * <p>Segment data written after the checkpoint is not truncated right away, because the replay may need it: for a large
+ * batch, the journal holds only the header. After the replay, any data beyond the last replayed batch is truncated.
+ * That data was never acknowledged.
  *
  * <p>Not thread-safe.
  */
@@ -86,7 +87,7 @@ final class LogRecovery {
     }
 
     /**
-     * Truncates all data that neither the checkpoint nor the replay accounts for.
+     * Truncates the data that follows the last checkpointed or replayed batch.
      *
      * @param segments the log's segments after the replay
      * @param start the log start offset after the replay
@@ -119,8 +120,8 @@ final class LogRecovery {
             leftover.delete();
         }
         if (!leftovers.isEmpty()) {
-            // Make the deletions durable. Otherwise a deleted file could reappear after a power failure. If the log had
-            // grown past that file's base offset, the file would be mistaken for a valid segment.
+            // Fsync the deletions. Otherwise a deleted file could reappear after a power failure, and a later recovery
+            // could mistake it for a valid segment.
             storage.disk().forceDirectory(directory);
         }
         return cutBytes;

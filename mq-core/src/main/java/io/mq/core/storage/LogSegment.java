@@ -58,8 +58,8 @@ final class LogSegment {
     private volatile Boolean isEncrypted;
 
     /**
-     * The indexes of an active segment. Null once the segment accepts no more appends and is fully written, so that old
-     * segments use little memory.
+     * The indexes of this segment while it is being written. Set to null when the segment is complete, to save memory.
+     * Lookups then open the indexes on demand.
      */
     private volatile SegmentIndexes growing;
 
@@ -182,7 +182,10 @@ final class LogSegment {
         forceBatches();
     }
 
-    /** Fsyncs the log file if it has new data. The caller must fsync the directory unless {@link #isNameForced}. */
+    /**
+     * Fsyncs the log file if it has new data. If {@link #isNameForced} is false, the file is new, and the caller must
+     * also fsync the directory.
+     */
     void forceBatches() throws IOException {
         int end = written;
         if (end == forced) {
@@ -465,7 +468,10 @@ final class LogSegment {
         return isReplaced;
     }
 
-    /** Deletes the indexes and prevents them from being rebuilt, because they would not match the replacement file. */
+    /**
+     * Prepares for replacing this segment's file with a rewritten file. Deletes the indexes and prevents readers from
+     * rebuilding them, because the old file positions are wrong for the new file.
+     */
     synchronized void beginReplacement() throws IOException {
         isReplaced = true;
         SegmentIndexes.sealed(files, directory, baseOffset).delete();

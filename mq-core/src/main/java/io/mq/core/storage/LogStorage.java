@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  */
 public record LogStorage(OpenFiles files, ByteBuffer gather, TailCache tails) {
 
-    /** Large enough that the cost of the system call is small compared with the cost of copying. */
+    /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
     private static final int GATHER_BYTES = 256 << 10;
 
     /** @param tailBytesMax the capacity of the in-memory cache of the newest batches */

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 public final class OffsetRanges {
 
     /**
-     * The maximum number of ranges. It is small, because every log has such a set. A log needs one range at its end,
-     * and one per lagging reader.
+     * The maximum number of ranges. It is small to save memory, because every log has an instance of this class. A log
+     * typically needs one range for its newest messages, and one for each lagging reader.
      */
     private static final int RANGES_MAX = 8;
 

@@ -78,8 +78,9 @@ public final class OpenFiles implements Closeable {
         }
 
         /**
-         * Fsyncs the file. Calls are serialized, because the operating system reports a lost write to only one of
-         * several concurrent callers. The others must see that failure in {@link #requireNoFailedForce}.
+         * Fsyncs the file. This method is synchronized because the operating system reports a write error to only one
+         * of several concurrent fsyncs. The lock ensures that the error is recorded for {@link #requireNoFailedForce}
+         * before another thread's fsync can return successfully.
          */
         synchronized void force() throws IOException {
             // Clear the flag before the fsync, so that a concurrent write marks the file dirty again.

@@ -25,8 +25,8 @@ public final class Retention {
         long oldestMillis = now.minus(retention).toEpochMilli();
         long newStart = log.start();
         List<LogPiece> pieces = log.pieces();
-        // Count only the segments that retention has not expired yet. Expired segments stay on disk until the next
-        // checkpoint.
+        // Do not use log.sizeInBytes() here. It includes segments that have already expired, which stay on disk until
+        // the next checkpoint.
         long bytes = pieces.stream().mapToLong(LogPiece::bytes).sum();
         for (LogPiece piece : pieces) {
             boolean isSurplus = bytes - piece.bytes() >= retentionBytes;

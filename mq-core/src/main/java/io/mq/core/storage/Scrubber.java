@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Verifies all stored segments in small steps, so that disk corruption is detected while an intact copy still exists. A
- * corrupt segment is reported once per pass over the data.
+ * Verifies the checksums of all stored segments in small steps. The aim is to find disk corruption early, while a
+ * replica or backup still has an intact copy. A corrupt segment is reported once per pass over the data.
  *
  * <p>Not thread-safe.
  */

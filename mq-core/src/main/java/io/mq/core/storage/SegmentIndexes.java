@@ -77,11 +77,12 @@ final class SegmentIndexes {
     }
 
     /**
-     * Returns an offset up to which all records are older than {@code timeMillis}, or {@code otherwise} if the index
-     * has no such offset.
+     * Returns the offset from which to scan for the first record appended at or after {@code timeMillis}. All earlier
+     * records are older. Returns {@code otherwise} if the time index has no suitable entry.
      */
     long offsetBefore(long timeMillis, long otherwise) throws IOException {
-        // Append times can move backwards, but each key is the maximum time so far, so the keys are sorted.
+        // Each key is the highest append time up to its offset, so this lookup is correct even if the clock has moved
+        // backwards.
         return times.floor(timeMillis - 1, otherwise);
     }
 
@@ -95,7 +96,7 @@ final class SegmentIndexes {
         times.flush();
     }
 
-    /** Drops stale index entries: those that point beyond where the segment ended when it was opened. */
+    /** Removes the index entries of batches that recovery has truncated from the segment. */
     void cutBack() throws IOException {
         offsets.cutBack();
         times.cutBack();

@@ -16,8 +16,8 @@ final class SegmentList {
     private volatile LogSegment[] segments;
 
     /**
-     * Whether the log has been deleted. Its file paths may since have been reused by a new log. Guarded by
-     * {@code this}.
+     * Whether the log has been deleted. If so, no segment file may be replaced, because a new log may be using the same
+     * paths. Guarded by {@code this}.
      */
     private boolean isDeleted;
 

@@ -68,8 +68,8 @@ public final class SegmentLog {
     private LogRecovery recovery;
 
     /**
-     * The log's state in the last checkpoint. Recovery would start from this state. Its active segment and all segments
-     * from its start offset onwards must therefore be kept until the next checkpoint.
+     * The log's state in the last checkpoint, from which a recovery would start. The segments that this state refers
+     * to, including its active segment, must not be deleted before the next checkpoint.
      */
     private volatile LogState checkpointed;
 
@@ -364,8 +364,9 @@ public final class SegmentLog {
                     throw new OffsetOutOfRangeException(offset, start, end);
                 }
             }
-            // Rewriting a segment moves its batches, which can look like corruption. So retry if the cursor had a
-            // cached file position, or if the segment was replaced.
+            // The read failed, but the data may be intact: rewriting a segment changes the file positions of its
+            // batches. Retry if the read used a cached position or a segment that has since been replaced. Otherwise
+            // report the corruption.
             if (!cursor.forgetPlace() && segments.isPresent(segment)) {
                 throw damage != null ? damage : notFound(segment, offset);
             }
@@ -437,8 +438,8 @@ public final class SegmentLog {
     }
 
     /**
-     * Returns the offset at which a reader can try to continue after {@link #read} found corruption at the given
-     * offset.
+     * Returns the next offset to try after {@link #read} has found corruption at {@code offset}. This is the end of the
+     * corrupt batch if that is known, and otherwise {@code offset + 1}.
      */
     public long endOfDamage(long offset) {
         try {

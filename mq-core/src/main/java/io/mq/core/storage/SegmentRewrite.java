@@ -62,7 +62,8 @@ public final class SegmentRewrite implements Closeable {
      * Starts rewriting the log's oldest unencrypted segment.
      *
      * @param form transforms each batch; must preserve its offsets, record count and append time
-     * @return empty if no unencrypted segment was complete at the last checkpoint
+     * @return the rewrite, or empty if there is nothing to rewrite. Only segments that were already complete at the
+     *     last checkpoint are considered.
      */
     public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> form)
             throws IOException {

@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
  */
 public record ShardDirectory(Disk disk, Path root, int shard) {
 
-    /** Leaves space for the topic id suffix, since common file systems limit a name to 255 bytes. */
+    /**
+     * Topic names are cut to this length in directory names, so that the name plus the topic id fits the usual file
+     * system limit of 255 bytes.
+     */
     private static final int TOPIC_NAME_CHARS_MAX = 200;
 
     private static final Pattern TOPIC_DIRECTORY = Pattern.compile("[A-Za-z0-9._-]+-([1-9][0-9]{0,8})");
@@ -75,8 +78,8 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
     }
 
     /**
-     * Returns a topic's directory. Its name includes the topic id. The id distinguishes a recreated topic from the
-     * deleted one, and also topics whose names differ only in case.
+     * Returns a topic's directory, such as {@code orders-7}. The suffix is the topic id, so a recreated topic gets a
+     * new directory. The id also keeps {@code Orders} and {@code orders} apart on a case-insensitive file system.
      */
     public Path topic(Topic topic) {
         String name = topic.name();

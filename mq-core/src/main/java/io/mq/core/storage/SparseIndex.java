@@ -44,8 +44,8 @@ final class SparseIndex {
     private final Path file;
 
     /**
-     * The end of the segment at the time when this index was opened. Entries found in the index file are stale if they
-     * point at or beyond that end.
+     * Where the segment ended when this index was opened: a file position for an offset index, or an offset for a time
+     * index. Entries left in the file from before are stale if their value is at or above this limit.
      */
     private final long valueLimitAtOpen;
 

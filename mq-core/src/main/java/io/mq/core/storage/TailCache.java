@@ -17,8 +17,8 @@ import java.util.Queue;
 final class TailCache {
 
     /**
-     * The cache must have room for at least this many batches. A batch larger than the budget divided by this number is
-     * not cached.
+     * A batch is cached only if it takes at most {@code 1 / BATCHES_MIN} of the budget, so that one large batch cannot
+     * evict all the others.
      */
     private static final int BATCHES_MIN = 8;
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An increasing number that is stored next to a shard's segments, separately from the checkpoint and the journal.
- * Startup uses it to detect, for example, that the checkpoint or the journal was replaced by an older copy.
+ * An increasing number that records a shard's progress, such as the index of its last checkpoint. It is stored next to
+ * the segments, outside the checkpoint and the journal. Startup can therefore use it to detect that the checkpoint or
+ * the journal has been replaced by an older copy.
  *
  * <p>The number is stored as the name of an empty file. It is updated after the event that it records, and is never
  * fsynced. A stale or missing watermark only weakens the check, and never prevents startup.

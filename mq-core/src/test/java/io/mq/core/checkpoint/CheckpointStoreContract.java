@@ -118,7 +118,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void replacedStateIsAllThatIsThere() throws IOException {
+    void replaceDiscardsAllPreviousState() throws IOException {
         Topic before = topic(1, "before");
         store.save(Deltas.at(10, 2)
                 .with(before)
@@ -146,7 +146,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void everythingSavedIsThereAfterReopening() throws IOException {
+    void savedStateSurvivesReopening() throws IOException {
         Topic topic = topic(1, "orders");
         LogState log = new LogState(3, 9, 5, 1000, TIME.toEpochMilli());
         GroupOffset offset = offset("billing", topic.partition(1), 7);
@@ -154,7 +154,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void laterDeltaChangesOnlyWhatItNames() throws IOException {
+    void deltaLeavesOtherRowsUnchanged() throws IOException {
         Topic a = topic(1, "a");
         Topic b = topic(2, "b");
         LogState first = new LogState(0, 1, 0, 100, 1);
@@ -183,7 +183,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void emptyDeltaMovesTheIndex() throws IOException {
+    void emptyDeltaAdvancesTheAppliedIndex() throws IOException {
         Topic a = topic(1, "a");
         store.save(Deltas.at(1, 2).with(a).delta());
         assertSaved(
@@ -191,7 +191,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void removedRowsAreGoneAndTheOthersStay() throws IOException {
+    void deltaDeletesOnlyTheRemovedRows() throws IOException {
         Topic a = topic(1, "a");
         Topic b = topic(2, "b");
         LogState log = new LogState(0, 1, 0, 100, 1);
@@ -226,7 +226,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void topicMadeAnewUnderTheSameNameTakesThePlaceOfTheRemovedOne() throws IOException {
+    void recreatedTopicReplacesDeletedTopicWithTheSameName() throws IOException {
         Topic old = topic(1, "a");
         store.save(Deltas.at(1, 2).with(old).delta());
         Topic anew = topic(2, "a");
@@ -236,7 +236,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void removalOfWhatIsNotThereIsNoError() throws IOException {
+    void removingMissingRowsSucceeds() throws IOException {
         Topic never = topic(4, "never saved");
         assertSaved(Deltas.at(1, 5)
                 .without(never)
@@ -246,7 +246,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void savingTheSameAgainIsNoError() throws IOException {
+    void saveIsIdempotent() throws IOException {
         Topic a = topic(1, "a");
         Deltas everything =
                 Deltas.at(7, 2).with(a).with(a.partition(0), LogState.NEW).with(offset("g", a.partition(0), 1));
@@ -297,13 +297,13 @@ public abstract class CheckpointStoreContract {
     @ParameterizedTest
     @ValueSource(
             strings = {"", " ", "trailing ", "'; DROP TABLE offsets; --", "日本 😀", "\0", "line\nbreak", "\\", "%_"})
-    void metadataOfAnyTextIsKept(String metadata) throws IOException {
+    void offsetMetadataWithSpecialCharactersIsPersisted(String metadata) throws IOException {
         Topic a = topic(1, "a");
         GroupOffset offset = new GroupOffset("g", a.partition(0), 1, metadata, TIME);
         assertSaved(Deltas.at(1, 2).with(a).with(offset));
     }
 
-    /** The settings can allow a committed offset to have metadata of this length. */
+    /** The limit on a committed offset's metadata is configurable, so the store must cope with very long values. */
     @Test
     void longestMetadataIsKept() throws IOException {
         Topic a = topic(1, "a");
@@ -312,7 +312,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void namesThatDifferInCaseOnlyAreDifferent() throws IOException {
+    void namesAreCaseSensitive() throws IOException {
         Topic upper = topic(1, "Orders");
         Topic lower = topic(2, "orders");
         assertSaved(Deltas.at(1, 3)
@@ -335,7 +335,7 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
-    void keysOfTopicsAreKept() throws IOException {
+    void topicKeysArePersisted() throws IOException {
         TopicKey first = new TopicKey(1, Long.MIN_VALUE, 1, new byte[] {1, 2, 3});
         TopicKey last = new TopicKey(Integer.MAX_VALUE, -1, Long.MAX_VALUE, new byte[32_000]);
         StateDelta both = new StateDelta.Builder()
@@ -381,7 +381,7 @@ public abstract class CheckpointStoreContract {
 
     /** Saving two deltas one after the other gives the same state as merging them and saving the result. */
     @Test
-    void mergedDeltasLeaveTheSameAsTheirParts() throws IOException {
+    void savingMergedDeltasEqualsSavingThemSeparately() throws IOException {
         int[] directories = new int[1];
         Seeds.forEach(10, random -> {
             Path directory = temporary.resolve("merge" + directories[0]++);

@@ -113,7 +113,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void checkpointSavesWhatChangedAndOnlyThat() throws IOException {
+    void checkpointSavesOnlyChangedRows() throws IOException {
         publish(3);
         commit(2);
         assertThat(fixture.data().checkpoint()).isTrue();
@@ -131,7 +131,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void nothingIsSavedWhereNothingChanged() throws IOException {
+    void saveIsSkippedWhenStateIsUnchanged() throws IOException {
         fixture.data().checkpoint();
         store.saved.clear();
         assertThat(fixture.data().checkpoint()).isTrue();
@@ -140,7 +140,7 @@ class CheckpointerTest {
 
     /** All data that a checkpoint covers must be durable by the time the checkpoint is saved. */
     @Test
-    void segmentsAreOnDiskBeforeTheStoreIsAsked() throws IOException {
+    void segmentsAreFsyncedBeforeTheCheckpointIsSaved() throws IOException {
         publish(100);
         boolean[] wasAsked = new boolean[1];
         store.beforeSave = () -> {
@@ -158,7 +158,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void journalKeepsEverythingUntilTheStoreHasSaved() throws IOException {
+    void journalFilesAreKeptUntilTheCheckpointIsSaved() throws IOException {
         publish(400);
         List<?> journalBefore = disk.list(ShardDataFixture.ROOT.resolve("journal"));
         store.beforeSave = () ->
@@ -206,7 +206,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void failedSaveLosesNothingAndTheNextOneSavesBoth() throws IOException {
+    void changesOfAFailedSaveAreIncludedInTheNextSave() throws IOException {
         publish(100);
         store.beforeSave = () -> {
             throw new UncheckedIOException(new IOException("database is broken"));
@@ -224,7 +224,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void failureOfTheStoreIsRememberedUntilItSucceeds() throws IOException {
+    void storeFailureIsReportedUntilASaveSucceeds() throws IOException {
         InMemoryCheckpointStore failing = new InMemoryCheckpointStore();
         SimulatedDisk other = new SimulatedDisk();
         try (ShardDataFixture second = ShardDataFixture.open(other, failing)) {
@@ -260,7 +260,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void failedForceOfASegmentStopsTheJournalAndSavesNothing() {
+    void failedSegmentFsyncStopsTheJournalAndSavesNothing() {
         publish(10);
         failSegmentForces();
         assertThatIOException().isThrownBy(() -> fixture.data().checkpoint()).withMessage("Input/output error");
@@ -269,11 +269,11 @@ class CheckpointerTest {
     }
 
     /**
-     * A checkpoint after a failed fsync would cover segments that were never fsynced, and release the journal files
-     * that could restore them.
+     * After a failed fsync, the segments may have lost data. A checkpoint would then discard the journal files that are
+     * needed to restore that data.
      */
     @Test
-    void noCheckpointIsTakenAfterAFailedForce() {
+    void noCheckpointIsTakenAfterAFailedFsync() {
         publish(10);
         failSegmentForces();
         assertThatIOException().isThrownBy(() -> fixture.data().checkpoint());
@@ -284,7 +284,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void noCheckpointIsTakenWhileAFullDiskKeepsMessagesFromTheirSegments() throws IOException {
+    void noCheckpointIsTakenWhileAFullDiskBlocksSegmentWrites() throws IOException {
         disk.setCapacity(0);
         publish(1);
         assertThat(fixture.data().checkpoint()).isFalse();
@@ -303,7 +303,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void diskOfADeletedTopicIsFreedOnceTheCheckpointNoLongerKnowsIt() throws IOException {
+    void filesOfDeletedTopicAreRemovedAfterTheNextCheckpoint() throws IOException {
         publish(10);
         fixture.data().checkpoint();
         fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
@@ -316,7 +316,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void diskOfATopicThatWasDeletedBeforeACrashIsFreedByTheNextStart() throws IOException {
+    void startupRemovesFilesOfTopicDeletedBeforeACrash() throws IOException {
         publish(10);
         fixture.data().checkpoint();
         fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
@@ -329,7 +329,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void fileThatCannotBeDeletedDoesNotSpoilTheCheckpointAndGoesWithTheNextStart() throws IOException {
+    void failedFileDeletionDoesNotFailTheCheckpointAndIsRetriedAtStartup() throws IOException {
         publish(10);
         fixture.data().checkpoint();
         fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
@@ -348,7 +348,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void wishForACheckpointLastsUntilOneIsTaken() throws IOException {
+    void checkpointRequestIsClearedByTheNextCheckpoint() throws IOException {
         assertThat(checkpointer().isWanted()).isFalse();
         checkpointer().want();
         assertThat(checkpointer().isWanted()).isTrue();
@@ -357,7 +357,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void checkpointOfAClosedJournalFailsInsteadOfWaitingForEver() throws IOException {
+    void checkpointOfAClosedJournalFailsInsteadOfHanging() throws IOException {
         publish(1);
         fixture.data().journal().close();
         assertThatIOException().isThrownBy(() -> fixture.data().checkpoint());
@@ -366,7 +366,7 @@ class CheckpointerTest {
 
     /** The amount of stored data does not affect how much a restart replays. */
     @Test
-    void restartReplaysOnlyWhatCameAfterTheCheckpoint() throws IOException {
+    void restartReplaysOnlyCommandsAfterTheCheckpoint() throws IOException {
         publish(500);
         fixture.data().checkpoint();
         publish(3);

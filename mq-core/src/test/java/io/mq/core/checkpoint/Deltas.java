@@ -22,7 +22,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Builds state deltas without using files. Also builds the state that an empty store has after saving such a delta. */
+/**
+ * A builder of test data for checkpoint stores. {@code delta()} returns the changes to save, and {@code image()}
+ * returns the state that an initially empty store should contain afterwards.
+ */
 public final class Deltas {
 
     private static final int TOPICS = 4;

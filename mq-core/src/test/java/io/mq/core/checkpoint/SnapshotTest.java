@@ -131,7 +131,7 @@ class SnapshotTest {
     }
 
     @Test
-    void scheduledMessagesGoWithIt() throws IOException {
+    void snapshotIncludesScheduledMessages() throws IOException {
         PartitionId side = topic.partition(0).side(SideLogKind.DAY);
         sender.fixture
                 .data()
@@ -156,7 +156,7 @@ class SnapshotTest {
     }
 
     @Test
-    void receiverHasWhatTheSenderHadAndGoesOnBehindIt() throws IOException {
+    void receiverGetsTheSendersStateAndAppliesLaterEntries() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             LogPosition installed =
                     receiver.install(SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
@@ -173,7 +173,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatTheReceiverHadBeforeIsGone() throws IOException {
+    void installDiscardsTheReceiversPreviousData() throws IOException {
         receiver.member.deliver(30);
         receiver.fixture.data().checkpoint();
         sender.fixture
@@ -193,7 +193,7 @@ class SnapshotTest {
     }
 
     @Test
-    void snapshotThatIsNotAheadIsNotUsed() throws IOException {
+    void outdatedSnapshotIsNotInstalled() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             publish("later", 1);
             receiver.member.deliver(Integer.MAX_VALUE);
@@ -205,7 +205,7 @@ class SnapshotTest {
     }
 
     @Test
-    void damagedSegmentIsRefusedAndFetchedAgain() throws IOException {
+    void corruptSegmentIsRejectedAndFetchedAgain() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             IncomingSnapshot damaged = SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
             Path segment = receiver.disk.files().stream()
@@ -225,7 +225,7 @@ class SnapshotTest {
     }
 
     @Test
-    void damagedStateIsRefused() throws IOException {
+    void corruptStateImageIsRejected() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             IncomingSnapshot damaged = SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
             receiver.disk.flipBit(receiver.fixture.directory().incoming().resolve("image"), 100);
@@ -237,7 +237,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatIsMissingIsNoticed() throws IOException {
+    void incompleteSnapshotIsRejected() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             IncomingSnapshot begun = IncomingSnapshot.begin(receiver.fixture.directory(), snapshot.pieces());
             assertThatIOException().isThrownBy(() -> receiver.install(begun));
@@ -250,7 +250,7 @@ class SnapshotTest {
     }
 
     @Test
-    void fetchingGoesOnWhereItWasCutOff() throws IOException {
+    void interruptedTransferIsResumed() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
         }
@@ -269,7 +269,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatIsLentIsKeptUntilItIsGivenBack() throws IOException {
+    void senderKeepsSegmentsUntilTheSnapshotIsClosed() throws IOException {
         List<Path> lent = sender.segments();
         try (OutgoingSnapshot snapshot = open()) {
             advanceStart();
@@ -291,7 +291,7 @@ class SnapshotTest {
     }
 
     @Test
-    void segmentsThatWereGivenUpStayBehind() throws IOException {
+    void snapshotOmitsSegmentsBeforeTheLogStart() throws IOException {
         advanceStart();
         sender.fixture.data().checkpoint();
         try (OutgoingSnapshot snapshot = open()) {
@@ -312,14 +312,14 @@ class SnapshotTest {
                 "complete",
                 ""
             })
-    void nameThatLeadsElsewhereIsRefused(String name) {
+    void rejectsPathTraversalAndUnexpectedFileNames(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SnapshotPiece(name, 1))
                 .withMessageContaining(name);
     }
 
     @Test
-    void namesOfTopicsAreTaken() {
+    void acceptsValidSegmentPaths() {
         assertThat(Stream.of("orders-1", "a.b_c-12")
                         .map(name -> new SnapshotPiece(name + "/0/" + "0".repeat(20) + ".log", 0)))
                 .hasSize(2);

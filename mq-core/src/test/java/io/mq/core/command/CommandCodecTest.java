@@ -107,18 +107,18 @@ class CommandCodecTest {
     private static ByteBuffer encoded(Command<?> command) {
         ByteBuffer bytes = ByteBuffer.allocate(CommandCodec.sizeOf(command)).order(ByteOrder.LITTLE_ENDIAN);
         CommandCodec.encode(command, bytes);
-        assertThat(bytes.hasRemaining()).as("room left by sizeOf").isFalse();
+        assertThat(bytes.hasRemaining()).as("unused bytes in a buffer of sizeOf() bytes").isFalse();
         return bytes.flip();
     }
 
     @ParameterizedTest
     @MethodSource("commands")
-    void commandComesBackEqual(Command<?> command) {
+    void commandRoundTrips(Command<?> command) {
         assertThat(CommandCodec.decode(encoded(command))).isEqualTo(command);
     }
 
     @Test
-    void everyCommandThatMayBeJournaledIsAmongTheExamples() {
+    void examplesCoverEveryCommandType() {
         Set<Class<?>> examples = commands().map(Command::getClass).collect(Collectors.toSet());
         examples.add(AppendCommand.class);
         queueCommands(new Random(1)).forEach(command -> examples.add(command.getClass()));
@@ -129,7 +129,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void appendComesBackWithTheSameBatch() {
+    void appendRoundTrips() {
         RecordBatch batch = Records.stamped(5, TIME.toEpochMilli(), Records.record("key", "payload"));
         AppendCommand found = (AppendCommand) CommandCodec.decode(encoded(new AppendCommand(PARTITION, batch)));
         assertThat(found.partition()).isEqualTo(PARTITION);
@@ -138,7 +138,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void anyAppendComesBackWithTheSameBatch() {
+    void randomAppendsRoundTrip() {
         Seeds.forEach(300, random -> {
             RecordBatch batch = RecordBatch.of(List.of(Records.any(random), Records.any(random)));
             AppendCommand found = (AppendCommand) CommandCodec.decode(encoded(new AppendCommand(PARTITION, batch)));
@@ -148,7 +148,7 @@ class CommandCodecTest {
 
     /** These bytes must never change, because all later versions must read what an earlier version wrote. */
     @Test
-    void layoutIsTheDocumentedOne() {
+    void encodingMatchesTheDocumentedLayout() {
         assertBytes(
                 new CommitOffsetCommand("g", PARTITION, 42, "n", Instant.ofEpochMilli(1)),
                 "02 01000000 67 07000000 02000000 2a00000000000000 01000000 6e 0100000000000000");
@@ -229,7 +229,7 @@ class CommandCodecTest {
 
     /** Versions that predate {@code validate_compressed} wrote these layouts. */
     @Test
-    void topicCommandsInTheirFirstLayoutAreRead() {
+    void decodesLegacyTopicCommands() {
         TopicConfig config = new TopicConfig(
                 FULL_CONFIG.retention(), FULL_CONFIG.retentionBytes(), FULL_CONFIG.messageBytesMax(), Optional.empty());
         assertReads(
@@ -252,7 +252,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void commandOfANewerVersionIsRefusedByItsType() {
+    void rejectsUnknownCommandType() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(new byte[] {99})))
                 .withMessage("command type 99 is unknown to this version of mq");
@@ -263,7 +263,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void queueCommandsComeBackEqual() {
+    void queueCommandsRoundTrip() {
         Seeds.forEach(
                 20,
                 random -> queueCommands(random)

@@ -44,7 +44,7 @@ class KeyringTest {
     }
 
     @Test
-    void keyOfATopicIsUnwrappedByWhoeverHasItsMasterKey() throws GeneralSecurityException {
+    void topicKeyCanBeUnwrappedOnlyWithItsMasterKey() throws GeneralSecurityException {
         Keyring first = keyring(HEX);
         TopicKey key = first.create(7, first.masterKeyId().orElseThrow());
         byte[] encrypted = new byte[CONTENT.length + XaesGcm.OVERHEAD_BYTES];
@@ -60,7 +60,7 @@ class KeyringTest {
     }
 
     @Test
-    void keyOfATopicIsNoOthers() {
+    void topicKeyCannotBeUnwrappedForAnotherTopic() {
         TopicKey key = keyring(HEX).create(7, keyring(HEX).masterKeyId().orElseThrow());
         TopicKey moved = new TopicKey(8, key.id(), key.masterKeyId(), key.wrapped());
         assertThatExceptionOfType(BrokerException.class)
@@ -69,7 +69,7 @@ class KeyringTest {
     }
 
     @Test
-    void keysAreReadInHexAndBase64FromValueAndFile() throws IOException {
+    void readsHexAndBase64KeysFromSettingAndFile() throws IOException {
         Path file = Files.writeString(directory.resolve("keys"), "# of this year\n" + BASE64 + "\r\n\n" + OTHER + "\n");
         Keyring fromFile = keyring(Map.of("mq.encryption.master-key-file", file.toString()));
         assertThat(fromFile.masterKeyId()).isEqualTo(keyring(HEX).masterKeyId()).isPresent();
@@ -89,7 +89,7 @@ class KeyringTest {
                 ",",
                 "AAECAwQFBgcICQoLDA0ODw=="
             })
-    void whatIsNoKeyIsRefusedAndNotShown(String value) {
+    void rejectsInvalidKeyWithoutLeakingIt(String value) {
         assertThatExceptionOfType(StartupException.class)
                 .isThrownBy(() -> keyring(value))
                 .withMessageContaining("openssl rand -hex 32")
@@ -97,14 +97,14 @@ class KeyringTest {
     }
 
     @Test
-    void missingFileIsNamed() {
+    void errorIncludesThePathOfAMissingKeyFile() {
         assertThatExceptionOfType(StartupException.class)
                 .isThrownBy(() -> keyring(Map.of("mq.encryption.master-key-file", "/no/such/file")))
                 .withMessageContaining("mq.encryption.master-key-file=/no/such/file cannot be read");
     }
 
     @Test
-    void anotherMasterKeyThanThatOfTheDataIsRefusedByName() {
+    void wrongMasterKeyIsRejectedWithBothKeyIds() {
         long needed = keyring(HEX).masterKeyId().orElseThrow();
         long given = keyring(OTHER).masterKeyId().orElseThrow();
         assertThatExceptionOfType(StartupException.class)

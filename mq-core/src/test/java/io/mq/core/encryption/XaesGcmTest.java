@@ -41,15 +41,13 @@ class XaesGcmTest {
         }
     }
 
-    /**
-     * Uses both test vectors of the specification. The first bit of the first subkey is 0 in one and 1 in the other.
-     */
+    /** Uses both test vectors of the specification, which together cover both branches of the subkey derivation. */
     @ParameterizedTest
     @CsvSource({
         "1, '', ce546ef63c9cc60765923609b33a9a1974e96e52daf2fcf7075e2271",
         "3, c2sp.org/XAES-256-GCM, 986ec1832593df5443a179437fd083bf3fdb41abd740a21f71eb769d"
     })
-    void sealsAsTheSpecificationSays(int keyByte, String context, String encrypted) throws GeneralSecurityException {
+    void matchesPublishedTestVectors(int keyByte, String context, String encrypted) throws GeneralSecurityException {
         byte[] nonce = "ABCDEFGHIJKLMNOPQRSTUVWX".getBytes(US_ASCII);
         XaesGcm cipher = cipher(keyByte, new Repeated(nonce));
         byte[] found = cipher.encrypt(context.getBytes(US_ASCII), "XAES-256-GCM".getBytes(US_ASCII));
@@ -59,7 +57,7 @@ class XaesGcmTest {
     }
 
     @Test
-    void nothingThatWasChangedOpens() throws GeneralSecurityException {
+    void decryptionFailsIfCiphertextContextOrKeyDiffers() throws GeneralSecurityException {
         XaesGcm cipher = cipher(1, new SecureRandom());
         byte[] encrypted = cipher.encrypt(CONTEXT, CONTENT);
         assertThat(cipher.decrypt(CONTEXT, encrypted)).isEqualTo(CONTENT);
@@ -79,7 +77,7 @@ class XaesGcmTest {
     }
 
     @Test
-    void noNonceComesTwice() {
+    void noncesAreUnique() {
         XaesGcm cipher = cipher(1, new SecureRandom());
         Set<String> nonces = new HashSet<>();
         for (int i = 0; i < 10_000; i++) {

@@ -15,7 +15,7 @@ class DeadlinesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     @Test
-    void taskThatHangsIsNamedAndShowsInTheThreadDump() {
+    void hungTaskTimesOutAndAppearsInTheThreadDump() {
         CompletableFuture<Void> never = new CompletableFuture<>();
         assertThatIOException()
                 .isThrownBy(() -> Deadlines.run("closing the door", Duration.ofMillis(1), never::join))
@@ -35,7 +35,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void interruptOfTheCallerNeitherEndsTheWaitNorReachesTheTask() throws IOException {
+    void interruptingTheCallerDoesNotAbortTheWaitOrTheTask() throws IOException {
         AtomicBoolean isTaskInterrupted = new AtomicBoolean(true);
         Thread.currentThread().interrupt();
         Deadlines.run(

@@ -42,13 +42,13 @@ class CheckedFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100_000})
-    void contentComesBack(int numbers) throws IOException {
+    void contentRoundTrips(int numbers) throws IOException {
         write(numbers);
         assertThat(read(numbers)).isEqualTo((int) ((long) numbers * (numbers - 1) / 2));
     }
 
     @Test
-    void contentIsForced() throws IOException {
+    void writeFsyncsTheFile() throws IOException {
         write(10);
         disk.forceDirectory(FILE.getParent());
         assertThat(disk.durableContent(FILE))
@@ -56,14 +56,14 @@ class CheckedFileTest {
     }
 
     @Test
-    void nothingIsReadBeyondTheContent() throws IOException {
+    void readingPastTheContentFails() throws IOException {
         write(1);
         assertThatIOException().isThrownBy(() -> read(2));
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, 17, 319, 320, 383})
-    void anyBitThatIsTurnedOverIsNoticed(long bit) throws IOException {
+    void detectsFlippedBit(long bit) throws IOException {
         write(10);
         disk.flipBit(FILE, bit);
         assertThatIOException()
@@ -73,14 +73,14 @@ class CheckedFileTest {
     }
 
     @Test
-    void fileThatIsTooShortIsNoticed() throws IOException {
+    void detectsTruncatedFile() throws IOException {
         write(0);
         disk.setContent(FILE, new byte[7]);
         assertThatIOException().isThrownBy(() -> read(0)).isInstanceOf(CorruptFileException.class);
     }
 
     @Test
-    void existingFileIsNotTouched() throws IOException {
+    void writeDoesNotOverwriteAnExistingFile() throws IOException {
         write(1);
         assertThatIOException().isThrownBy(() -> write(2)).isInstanceOf(FileAlreadyExistsException.class);
         assertThat(read(1)).isZero();

@@ -62,14 +62,14 @@ abstract class DiskContract {
     }
 
     @Test
-    void existingFileIsNotCreatedAgain() throws IOException {
+    void createFailsIfTheFileExists() throws IOException {
         write(file, "abc");
         assertThatExceptionOfType(FileAlreadyExistsException.class).isThrownBy(() -> disk.create(file));
         assertThat(read(file)).isEqualTo("abc");
     }
 
     @Test
-    void missingFileIsNotOpened() {
+    void openFailsIfTheFileIsMissing() {
         assertThatExceptionOfType(NoSuchFileException.class).isThrownBy(() -> disk.open(file));
         assertThatExceptionOfType(NoSuchFileException.class).isThrownBy(() -> disk.size(file));
     }
@@ -93,7 +93,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void readAtTheEndIsShortAndBehindItNothing() throws IOException {
+    void readStopsAtEndOfFile() throws IOException {
         try (DiskFile created = disk.create(file)) {
             created.writeFully(bytes("0123456789"), 0);
             assertThat(created.readFully(ByteBuffer.allocate(5), 8)).isEqualTo(2);
@@ -103,7 +103,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void writeBehindTheEndLeavesZerosBetween() throws IOException {
+    void writePastEndOfFileFillsTheGapWithZeros() throws IOException {
         write(file, "ab");
         try (DiskFile opened = disk.open(file)) {
             opened.writeFully(bytes("cd"), 4);
@@ -123,7 +123,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void whatOneHandleWritesAnotherReads() throws IOException {
+    void writesAreVisibleThroughOtherHandles() throws IOException {
         try (DiskFile writer = disk.create(file);
                 DiskFile reader = disk.open(file)) {
             writer.writeFully(bytes("abc"), 0);
@@ -134,7 +134,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void openFileIsReadAfterItWasDeleted() throws IOException {
+    void openFileStaysReadableAfterDeletion() throws IOException {
         write(file, "abc");
         try (DiskFile opened = disk.open(file)) {
             disk.delete(file);
@@ -159,13 +159,13 @@ abstract class DiskContract {
     }
 
     @Test
-    void deletingWhatIsMissingIsNoError() throws IOException {
+    void deletingAMissingFileSucceeds() throws IOException {
         disk.delete(file);
         assertThat(disk.exists(file)).isFalse();
     }
 
     @Test
-    void namesAreListedInTheirOrder() throws IOException {
+    void listReturnsSortedEntries() throws IOException {
         write(directory.resolve("b"), "");
         write(directory.resolve("a"), "");
         disk.createDirectories(directory.resolve("c"));
@@ -186,7 +186,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void treeIsDeletedWithAllThatIsInIt() throws IOException {
+    void deleteTreeIsRecursive() throws IOException {
         Path deep = directory.resolve("x").resolve("y");
         disk.createDirectories(deep);
         write(deep.resolve("1"), "");
@@ -198,7 +198,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void replaceLeavesTheNewContentAndNothingElse() throws IOException {
+    void replaceWritesNewContentAndLeavesNoTemporaryFile() throws IOException {
         disk.replace(file, "first".getBytes(StandardCharsets.UTF_8));
         disk.replace(file, "2nd".getBytes(StandardCharsets.UTF_8));
         assertThat(read(file)).isEqualTo("2nd");
@@ -206,14 +206,14 @@ abstract class DiskContract {
     }
 
     @Test
-    void replaceDoesNotMindWhatACrashLeftOfAnEarlierOne() throws IOException {
+    void replaceOverwritesALeftoverTemporaryFile() throws IOException {
         write(directory.resolve("file.tmp"), "a longer text that was cut off");
         disk.replace(file, "new".getBytes(StandardCharsets.UTF_8));
         assertThat(read(file)).isEqualTo("new");
     }
 
     @Test
-    void lockIsHeldByOneAndGivenBack() throws IOException {
+    void lockIsExclusiveUntilReleased() throws IOException {
         Path lock = directory.resolve("lock");
         Closeable held = disk.tryLock(lock).orElseThrow();
         assertThat(disk.tryLock(lock)).isEmpty();
@@ -224,7 +224,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void usableBytesAreKnown() throws IOException {
+    void reportsFreeSpace() throws IOException {
         assertThat(disk.usableBytes(directory)).isPositive();
     }
 }

@@ -46,7 +46,7 @@ class NioDiskTest extends DiskContract {
 
     @Test
     @Tag("slow")
-    void writeToAFullDiskIsADiskFullException() throws IOException {
+    void writeToAFullDiskThrowsDiskFullException() throws IOException {
         assumeThat(FULL_DEVICE).exists();
         try (DiskFile full = disk.open(FULL_DEVICE)) {
             assertThatExceptionOfType(DiskFullException.class)
@@ -55,10 +55,13 @@ class NioDiskTest extends DiskContract {
         }
     }
 
-    /** The JDK copies heap buffers into direct buffers, which it caches per thread. */
+    /**
+     * The JDK copies a heap buffer into a direct buffer of the same size, and caches that per thread. {@code NioDisk}
+     * must therefore split large reads and writes.
+     */
     @Test
     @Tag("slow")
-    void largeBuffersTakeLittleMemoryOutsideOfTheHeap() throws IOException {
+    void largeReadsAndWritesUseLittleDirectMemory() throws IOException {
         byte[] content = new byte[64 << 20];
         new Random(1).nextBytes(content);
         byte[] read = new byte[content.length];
@@ -78,9 +81,9 @@ class NioDiskTest extends DiskContract {
                 .sum();
     }
 
-    /** An implementation that skipped the fsync would not fail here. */
+    /** Proves that {@code force()} really calls the file channel: a no-op would not fail on a closed file. */
     @Test
-    void forceOfAClosedFileFails() throws IOException {
+    void fsyncOfAClosedFileFails() throws IOException {
         DiskFile file = disk.create(temporary.resolve("file"));
         file.writeFully(ByteBuffer.allocate(10), 0);
         file.force();
@@ -88,16 +91,16 @@ class NioDiskTest extends DiskContract {
         assertThatExceptionOfType(ClosedChannelException.class).isThrownBy(file::force);
     }
 
-    /** An implementation that skipped the fsync would not fail here. */
+    /** Proves that {@code forceDirectory()} really accesses the directory: a no-op would not fail on a missing one. */
     @Test
-    void forceOfAMissingDirectoryFails() throws IOException {
+    void fsyncOfAMissingDirectoryFails() throws IOException {
         disk.forceDirectory(temporary);
         assertThatExceptionOfType(NoSuchFileException.class)
                 .isThrownBy(() -> disk.forceDirectory(temporary.resolve("missing")));
     }
 
     @Test
-    void directoryCannotBeCreatedWhereAFileIs() throws IOException {
+    void createDirectoriesFailsIfThePathIsAFile() throws IOException {
         Path file = Files.createFile(temporary.resolve("file"));
         assertThatIOException().isThrownBy(() -> disk.createDirectories(file));
         assertThatIOException().isThrownBy(() -> disk.createDirectories(file.resolve("below")));
@@ -113,14 +116,14 @@ class NioDiskTest extends DiskContract {
     }
 
     @Test
-    void lockFileOfAnEarlierProcessIsTakenOver() throws IOException {
+    void leftoverLockFileCanBeLocked() throws IOException {
         Path lock = Files.writeString(temporary.resolve("lock"), "left over");
         disk.tryLock(lock).orElseThrow().close();
         assertThat(lock).hasContent("left over");
     }
 
     @Test
-    void whoOnlyReadsNeedsNoRightToWrite() throws IOException {
+    void readOnlyDiskOpensFilesWithoutWriteAccess() throws IOException {
         Path file = Files.writeString(temporary.resolve("file"), "content");
         try (DiskFile read = NioDisk.reading().open(file)) {
             assertThat(read.size()).isEqualTo(7);
@@ -129,7 +132,7 @@ class NioDiskTest extends DiskContract {
     }
 
     @Test
-    void refusedLockLeavesTheHoldersOwnInPlaceForOtherProcesses() throws Exception {
+    void failedLockAttemptDoesNotReleaseTheExistingLock() throws Exception {
         Path lock = temporary.resolve("lock");
         assertThat(isFreeForAnotherProcess(lock)).isTrue();
         Closeable held = disk.tryLock(lock).orElseThrow();
@@ -141,7 +144,7 @@ class NioDiskTest extends DiskContract {
     }
 
     @Test
-    void otherDeploymentInThisProcessIsRefusedByWhateverPathItComes() throws Exception {
+    void lockExcludesAnotherClassLoaderEvenThroughASymlink() throws Exception {
         Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
         Closeable held = disk.tryLock(temporary.resolve("lock")).orElseThrow();
         try (URLClassLoader deployment = anotherDeployment()) {

@@ -46,11 +46,11 @@ public final class SimulatedDisk implements Disk {
 
     /** Which of the changes that were not fsynced survive a power failure. */
     public enum Survival {
-        /** Nothing. */
+        /** All changes that were not fsynced are lost. */
         NOTHING,
-        /** Everything, as if it had been fsynced. */
+        /** All changes survive, as if they had been fsynced. */
         EVERYTHING,
-        /** Some of the writes, possibly torn, and a prefix of the changes to each directory. */
+        /** Each write is randomly kept, lost or torn. Each directory keeps its changes up to a random point. */
         SOME
     }
 
@@ -146,7 +146,7 @@ public final class SimulatedDisk implements Disk {
         return written(content, change.position + from, change.bytes, from, to - from);
     }
 
-    /** Writes in place unless the content has to grow. */
+    /** Writes bytes into {@code content} and returns it. Returns a larger copy instead if the bytes do not fit. */
     private static byte[] written(byte[] content, long position, byte[] bytes, int from, int length) {
         int end = (int) position + length;
         byte[] result = end <= content.length ? content : Arrays.copyOf(content, end);
@@ -245,7 +245,9 @@ public final class SimulatedDisk implements Disk {
                 .toList();
     }
 
-    /** A new directory is durable immediately. To simulate the loss of a directory, this disk loses the files in it. */
+    /**
+     * Creates directories that are durable immediately. A simulated power failure loses only files, never directories.
+     */
     @Override
     public synchronized void createDirectories(Path directory) {
         for (Path each = directory; each != null; each = each.getParent()) {
@@ -266,7 +268,8 @@ public final class SimulatedDisk implements Disk {
             throw new NoSuchFileException(source.toString());
         }
         change(new NameChange(target, inode));
-        // After a crash, a moved file is always in at least one of the two directories.
+        // Record the removal under the target directory, after the new name. A power failure then cannot lose both the
+        // old and the new name.
         change(new NameChange(source, null), target.getParent());
     }
 

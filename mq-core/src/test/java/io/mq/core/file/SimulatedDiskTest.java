@@ -50,7 +50,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void powerCutLeavesForcedBytesAndTakesTheRest() throws IOException {
+    void powerFailureKeepsFsyncedBytesAndMayLoseTheRest() throws IOException {
         DiskFile file = createdDurably();
         file.writeFully(bytes("forced"), 0);
         file.force();
@@ -61,7 +61,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void powerCutTakesANameWhoseDirectoryWasNotForced() throws IOException {
+    void powerFailureLosesANewFileWithoutDirectoryFsync() throws IOException {
         disk.createDirectories(DIRECTORY);
         DiskFile file = disk.create(FILE);
         file.writeFully(bytes("abc"), 0);
@@ -72,7 +72,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void powerCutUndoesARenameWhoseDirectoryWasNotForced() throws IOException {
+    void powerFailureUndoesARenameWithoutDirectoryFsync() throws IOException {
         createdDurably();
         Path target = DIRECTORY.resolve("target");
         disk.rename(FILE, target);
@@ -82,7 +82,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void powerCutUndoesATruncationThatWasNotForced() throws IOException {
+    void powerFailureUndoesATruncationWithoutFsync() throws IOException {
         DiskFile file = createdDurably();
         file.writeFully(bytes("forced"), 0);
         file.force();
@@ -92,7 +92,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void someOfTwoWritesMeansAnyOfThemWholeOrTorn() throws IOException {
+    void powerFailureMayKeepLoseOrTearEachWrite() throws IOException {
         DiskFile file = createdDurably();
         file.writeFully(bytes("...."), 0);
         file.force();
@@ -108,7 +108,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void failingHookKeepsTheOperationFromHappening() throws IOException {
+    void failingHookAbortsTheOperation() throws IOException {
         DiskFile file = createdDurably();
         file.writeFully(bytes("abc"), 0);
         disk.setHook((operation, path) -> {
@@ -130,7 +130,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void fullDiskTakesNoLongerFilesButOverwritesGoOn() throws IOException {
+    void fullDiskRejectsAppendsButAllowsOverwrites() throws IOException {
         DiskFile file = createdDurably();
         disk.setCapacity(10);
         file.writeFully(bytes("0123456789"), 0);
@@ -143,7 +143,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void shortWritesAreWrittenWhole() {
+    void writeFullyCompletesShortWrites() {
         Seeds.forEach(50, random -> {
             SimulatedDisk shortDisk = new SimulatedDisk();
             shortDisk.writeShort(random);
@@ -158,7 +158,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void flippedBitIsThereAndStays() throws IOException {
+    void flippedBitSurvivesPowerFailure() throws IOException {
         DiskFile file = createdDurably();
         file.writeFully(bytes("abc"), 0);
         disk.flipBit(FILE, 8);

@@ -77,7 +77,7 @@ class FileJournalTest {
     }
 
     @Test
-    void commandsThatWaitShareOneForce() throws IOException {
+    void queuedCommandsShareOneFsync() throws IOException {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             submitBehindOne(journal, commands(50)).forEach(CompletableFuture::join);
         }
@@ -85,7 +85,7 @@ class FileJournalTest {
     }
 
     @Test
-    void eachCommandHasTheNextIndex() throws IOException {
+    void commandsGetConsecutiveIndexes() throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         try (FileJournal journal = open(machine)) {
             submitBehindOne(journal, commands(50)).forEach(CompletableFuture::join);
@@ -95,7 +95,7 @@ class FileJournalTest {
     }
 
     @Test
-    void groupCommitCarriesNoMoreBytesThanConfigured() throws IOException {
+    void groupCommitRespectsItsSizeLimit() throws IOException {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             List<Command<Boolean>> large = Stream.generate(() -> command("x".repeat(500)))
                     .limit(40)
@@ -109,7 +109,7 @@ class FileJournalTest {
     }
 
     @Test
-    void commandLargerThanAGroupCommitGetsOneOfItsOwn() throws IOException {
+    void oversizedCommandGetsItsOwnGroupCommit() throws IOException {
         String large = "x".repeat(3 * GROUP_COMMIT_BYTES_MAX);
         try (FileJournal journal = open(new RecordingStateMachine())) {
             submitBehindOne(journal, List.of(command("a"), command(large), command("b")))
@@ -129,7 +129,7 @@ class FileJournalTest {
     }
 
     @Test
-    void releasedFilesAreReusedAndTheJournalTakesNoMoreDiskHoweverLongItRuns() throws IOException {
+    void recyclingFilesKeepsDiskUsageBounded() throws IOException {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             for (int i = 1; i <= 500; i++) {
                 journal.submit(command("x".repeat(1000))).join();
@@ -144,7 +144,7 @@ class FileJournalTest {
     }
 
     @Test
-    void fullDiskRefusesWhatNeedsAnotherFileAndTakesItWhenThereIsRoom() throws IOException {
+    void fullDiskRejectsCommandsAtFileRolloverUntilSpaceIsFreed() throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         List<String> taken = new ArrayList<>();
         try (FileJournal journal = open(machine)) {
@@ -201,7 +201,7 @@ class FileJournalTest {
     }
 
     @Test
-    void appliedCommandsReachTheirSegmentsByThemselvesWhenThereIsRoom() throws IOException {
+    void stalledSegmentWriteIsRetriedAutomatically() throws IOException {
         StallingStateMachine machine = new StallingStateMachine();
         try (FileJournal journal = open(machine)) {
             journal.submit(command("stalled")).join();
@@ -212,7 +212,7 @@ class FileJournalTest {
     }
 
     @Test
-    void appliedCommandsReachTheirSegmentsAlsoAfterAnotherWasRefusedForWantOfRoom() throws IOException {
+    void stalledSegmentWriteIsStillRetriedAfterADiskFullRejection() throws IOException {
         StallingStateMachine machine = new StallingStateMachine();
         try (FileJournal journal = open(machine)) {
             simulated.setCapacity(0);
@@ -223,7 +223,7 @@ class FileJournalTest {
     }
 
     @Test
-    void interruptOfTheClosingThreadDoesNotCutOffTheLastWrite() throws Exception {
+    void interruptDuringCloseDoesNotAbortTheLastWrite() throws Exception {
         FileJournal journal = open(new RecordingStateMachine());
         disk.shut();
         CompletableFuture<Boolean> last = journal.submit(command("last"));
@@ -249,7 +249,7 @@ class FileJournalTest {
     }
 
     @Test
-    void configMustHoldTwoGroupCommitsInAFileAndOneInTheQueue() {
+    void rejectsFileOrQueueSizeTooSmallForGroupCommits() {
         assertThat(catchThrowable(() -> new JournalConfig(100, 51, 1000, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must hold two group commits");

@@ -35,13 +35,13 @@ class GroupCommitTest {
     }
 
     @Test
-    void fewBytesAreNotPlaced() {
+    void smallAppendIsNotWrittenDirectlyToItsSegment() {
         assertThat(groupCommit.add(append(400))).isTrue();
         assertThat(groupCommit.isPlaced()).isFalse();
     }
 
     @Test
-    void manyBytesOfAppendsArePlaced() {
+    void appendsAboveTheThresholdAreWrittenDirectlyToSegments() {
         assertThat(groupCommit.add(append(400))).isTrue();
         assertThat(groupCommit.add(append(400))).isTrue();
         assertThat(groupCommit.isPlaced()).isTrue();
@@ -49,7 +49,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void otherCommandWaitsForTheNextGroupCommit() {
+    void nonAppendCommandCannotJoinALargeAppend() {
         groupCommit.add(append(1_000));
         assertThat(groupCommit.add(other())).isFalse();
         assertThat(groupCommit.isPlaced()).isTrue();
@@ -57,7 +57,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void otherCommandJoinsSmallAppendsAndKeepsThemFromBeingPlaced() {
+    void nonAppendCommandJoinsSmallAppendsAndDisablesDirectWrites() {
         groupCommit.add(append(100));
         assertThat(groupCommit.add(other())).isTrue();
         for (int i = 0; i < 5; i++) {
@@ -67,14 +67,14 @@ class GroupCommitTest {
     }
 
     @Test
-    void largeAppendWaitsForTheNextGroupCommitWhereThereIsAnotherCommand() {
+    void largeAppendCannotJoinANonAppendCommand() {
         groupCommit.add(other());
         assertThat(groupCommit.add(append(1_000))).isFalse();
         assertThat(groupCommit.isPlaced()).isFalse();
     }
 
     @Test
-    void groupCommitTakesNoMoreThanItsBoundUnlessItIsTheFirst() {
+    void onlyTheFirstCommandMayExceedTheSizeLimit() {
         assertThat(groupCommit.add(append(5_000))).isTrue();
         assertThat(groupCommit.add(append(1))).isFalse();
         assertThat(groupCommit.blockBytes())

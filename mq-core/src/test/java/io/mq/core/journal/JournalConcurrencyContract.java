@@ -63,7 +63,7 @@ public abstract class JournalConcurrencyContract {
     }
 
     @Test
-    void orderOfEachSubmitterIsKeptAndNothingIsLeftOut() throws Exception {
+    void appliesAllCommandsInPerThreadOrder() throws Exception {
         RecordingStateMachine machine = new RecordingStateMachine();
         try (Journal journal = openNew(machine)) {
             race(
@@ -116,7 +116,7 @@ public abstract class JournalConcurrencyContract {
 
     /** A command that is submitted while the journal closes must be either rejected or completed. */
     @Test
-    void everyCommandIsAnsweredWhenTheJournalIsClosedMeanwhile() throws Exception {
+    void everyFutureCompletesDuringConcurrentClose() throws Exception {
         for (int attempt = 0; attempt < closingAttempts(); attempt++) {
             RecordingStateMachine machine = new RecordingStateMachine();
             Journal journal = openNew(machine);
@@ -129,8 +129,8 @@ public abstract class JournalConcurrencyContract {
                             last = journal.submit(command("c" + thread));
                             futures.add(last);
                             futures.add(journal.view(position -> position));
-                            // Wait regularly, to keep the queue short. Each view ends a group commit and so costs an
-                            // fsync, and a long queue could make close() time out.
+                            // Wait regularly, to keep the journal's queue short. The view() calls prevent batching, so
+                            // nearly every command needs its own fsync, and a long queue could make close() time out.
                             if (++submitted % 20 == 0) {
                                 await(last);
                             }
@@ -146,7 +146,7 @@ public abstract class JournalConcurrencyContract {
     }
 
     @Test
-    void interruptOfASubmitterHarmsNobody() throws Exception {
+    void interruptedSubmitterDoesNotFailTheJournal() throws Exception {
         RecordingStateMachine machine = new RecordingStateMachine();
         try (Journal journal = openNew(machine)) {
             race(

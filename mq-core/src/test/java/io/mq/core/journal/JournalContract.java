@@ -88,7 +88,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void commandsAreAppliedInTheOrderInWhichTheyWereSubmitted() {
+    void commandsAreAppliedInSubmissionOrder() {
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
         commands(500).forEach(command -> futures.add(journal.submit(command)));
         futures.forEach(JournalContract::await);
@@ -99,7 +99,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void futureCompletesWithTheAnswerOfTheStateMachine() {
+    void futureCompletesWithTheStateMachineResult() {
         assertThat(submit("yes!").join()).isTrue();
         assertThat(submit("no").join()).isFalse();
     }
@@ -122,7 +122,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void commandIsNeitherAppliedNorAnsweredBeforeItIsDurable() throws IOException {
+    void commandIsNotAppliedOrAcknowledgedBeforeItIsDurable() throws IOException {
         holdDurability();
         CompletableFuture<Boolean> future = submit("c");
         awaitHeldCommand();
@@ -136,7 +136,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void refusalFailsItsFutureAndNothingElse() throws IOException {
+    void rejectedCommandFailsOnlyItsOwnFuture() throws IOException {
         CompletableFuture<Boolean> refused = submit("refuse me");
         CompletableFuture<Boolean> next = submit("next");
         assertThat(refusal(refused).reason()).isEqualTo(Reason.GROUP_NOT_FOUND);
@@ -154,7 +154,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void viewThatFailsFailsItsFutureAndNothingElse() {
+    void exceptionInAViewFailsOnlyItsOwnFuture() {
         CompletableFuture<Object> failed = journal.view(position -> {
             throw new AssertionError("cannot look");
         });
@@ -166,7 +166,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void whatWaitsWhenDurabilityBreaksIsInDoubtOrFails() throws IOException {
+    void fsyncFailureFailsInFlightAndQueuedCommands() throws IOException {
         holdDurability();
         CompletableFuture<Boolean> inDoubt = submit("in doubt");
         awaitHeldCommand();
@@ -184,7 +184,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void poisonedJournalTakesNothingMore() {
+    void poisonedJournalRejectsNewCommands() {
         submit("before").join();
         journal.poison(new IOException("a segment could not be forced"));
         assertThat(journal.isHealthy()).isFalse();
@@ -194,7 +194,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void poisonStopsWhatWaits() {
+    void poisonFailsQueuedCommands() {
         holdDurability();
         CompletableFuture<Boolean> underWay = submit("under way");
         awaitHeldCommand();
@@ -206,7 +206,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void stateMachineThatFailsPoisonsTheJournal() {
+    void unexpectedStateMachineExceptionFailsTheJournal() {
         CompletableFuture<Boolean> breaking = submit("break it");
         assertThat(refusal(breaking).reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(refusal(submit("after")).reason()).isEqualTo(Reason.JOURNAL_FAILED);
@@ -214,7 +214,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void closeFinishesWhatWasSubmitted() throws IOException {
+    void closeCompletesSubmittedCommands() throws IOException {
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
         commands(100).forEach(command -> futures.add(journal.submit(command)));
         journal.close();
@@ -223,7 +223,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void drainedJournalHasFinishedWhatWasSubmittedRefusesMoreAndCanBeViewed() {
+    void drainCompletesSubmittedCommandsAndThenAllowsOnlyViews() {
         holdDurability();
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
         commands(100).forEach(command -> futures.add(journal.submit(command)));
@@ -258,7 +258,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void fullQueueRefusesWithTheAdviceToWaitAndTakesCommandsAgainWhenItHasRoom() throws IOException {
+    void fullQueueRejectsCommandsWithRetryDelayUntilItDrains() throws IOException {
         holdDurability();
         String text = "x".repeat(queueBytesMax() / 10);
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
@@ -279,7 +279,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void largestCommandIsTakenAndALargerOneIsRefused() throws IOException {
+    void acceptsCommandAtTheSizeLimitAndRejectsLarger() throws IOException {
         int overhead = 5;
         String largest = "x".repeat(commandBytesMax() - overhead);
         submit(largest).join();
@@ -291,7 +291,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void reopenedJournalGoesOnWithTheNextIndex() throws IOException {
+    void reopenedJournalContinuesWithTheNextIndex() throws IOException {
         submit("a").join();
         submit("b").join();
         journal.close();
@@ -303,7 +303,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void releaseKeepsEverythingThatCameLater() throws IOException {
+    void releaseKeepsLaterCommands() throws IOException {
         LogPosition middle = null;
         for (int i = 0; i < 100; i++) {
             submit("c" + i).join();
@@ -322,7 +322,7 @@ public abstract class JournalContract {
     }
 
     @Test
-    void bytesWrittenGrowWithEachCommandByItsSizeAtLeast() {
+    void bytesWrittenGrowsByAtLeastTheCommandSize() {
         long before = journal.bytesWritten();
         submit("x".repeat(1000)).join();
         assertThat(journal.bytesWritten()).isBetween(before + 1000, before + 2000);

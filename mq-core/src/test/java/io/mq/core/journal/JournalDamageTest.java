@@ -54,26 +54,29 @@ class JournalDamageTest {
         }
     }
 
-    /** The last three blocks must be in one file, because a power failure tears only the end of the journal. */
+    /**
+     * Checks a precondition of the torn-write tests. They damage the last three blocks, which resembles a power failure
+     * only if all three are in the last file.
+     */
     private void assertLastThreeAreInOneFile() {
         assertThat(block(3).file()).isEqualTo(block(1).file());
     }
 
     @Test
-    void fileCutAtAnyByteOfItsLastThreeBlocksIsReadUpToTheBlockBefore() throws IOException {
+    void truncatedFileIsReplayedUpToTheLastIntactBlock() throws IOException {
         assertLastThreeAreInOneFile();
         assertPrefixIsRecoveredFromDamageAtAnyByteOfTheLastThreeBlocks(Arrays::copyOf);
     }
 
     @Test
-    void fileZeroedFromAnyByteOfItsLastThreeBlocksIsReadUpToTheBlockBefore() throws IOException {
+    void fileWithZeroedTailIsReplayedUpToTheLastIntactBlock() throws IOException {
         assertLastThreeAreInOneFile();
         assertPrefixIsRecoveredFromDamageAtAnyByteOfTheLastThreeBlocks(
                 (content, at) -> Arrays.copyOf(Arrays.copyOf(content, at), content.length));
     }
 
     @Test
-    void blockTornInItsMiddleIsNoEndIfAnIntactOneFollows() throws IOException {
+    void replayFailsIfAnIntactBlockFollowsATornBlock() throws IOException {
         Place place = block(2);
         byte[] content = disk.content(place.file());
         for (int at = place.from(); at < place.to() - 8; at++) {
@@ -91,12 +94,12 @@ class JournalDamageTest {
     }
 
     /**
-     * Corruption in the last block is indistinguishable from a torn write, which was never acknowledged. Anywhere else,
-     * a flipped bit must be detected unless it lies in unused space.
+     * A flipped bit must fail the replay, with two exceptions. A bit in unused space has no effect. A bit in the last
+     * block looks like a torn write, so the replay drops that block.
      */
     @Test
     @Tag("slow")
-    void flippedBitAnywhereIsRefusedOrCostsAtMostTheLastGroupCommit() throws IOException {
+    void flippedBitFailsReplayOrLosesAtMostTheLastGroupCommit() throws IOException {
         Place last = block(1);
         List<String> all = trace.commands();
         int refusals = 0;
@@ -126,7 +129,7 @@ class JournalDamageTest {
     }
 
     @Test
-    void anyFlippedBitOfAnAcknowledgedCommandIsRefused() throws IOException {
+    void flippedBitInAnyBlockButTheLastFailsReplay() throws IOException {
         for (Place place : blocks.subList(0, COMMANDS - 1)) {
             byte[] content = disk.content(place.file());
             for (int at = place.from(); at < place.to() - 7; at++) {
@@ -140,14 +143,14 @@ class JournalDamageTest {
     }
 
     @Test
-    void damageThatTheCheckpointAlreadyCoversIsHarmless() throws IOException {
+    void corruptionBeforeTheCheckpointIsIgnored() throws IOException {
         Place first = blocks.get(0);
         disk.flipBit(first.file(), first.from() * 8L + 500);
         assertThat(JournalTrace.replay(disk, 1)).isEqualTo(trace.commands().subList(1, COMMANDS));
     }
 
     @Test
-    void refusedReplayChangesNothingOnDisk() throws IOException {
+    void failedReplayChangesNothingOnDisk() throws IOException {
         Place place = block(2);
         disk.flipBit(place.file(), place.from() * 8L + 500);
         List<byte[]> before = disk.files().stream().map(disk::content).toList();

@@ -57,7 +57,7 @@ class JournalFilesTest {
      * even have higher command indexes than the journal.
      */
     @Test
-    void blocksOfARecycledFilesFormerLifeAreNeverTakenForNewOnes() throws IOException {
+    void staleBlocksInARecycledFileAreNotReplayed() throws IOException {
         JournalTrace future = JournalTrace.of(8);
         byte[] fullOfCommands = future.disk().content(future.files().get(0));
         put(disk, DIRECTORY.resolve("00000000000000000099.spare"), fullOfCommands);
@@ -66,13 +66,13 @@ class JournalFilesTest {
         }
         byte[] recycled = disk.content(named(".journal").get(0));
         assertThat(Arrays.equals(recycled, 5000, recycled.length, fullOfCommands, 5000, fullOfCommands.length))
-                .as("whether the former life's blocks are still there")
+                .as("whether the recycled file still has its old blocks")
                 .isTrue();
         assertThat(replay(disk, 0)).singleElement().asString().startsWith("new 0");
     }
 
     @Test
-    void blockOfAnotherSaltIsNone() throws IOException {
+    void blockWithWrongSaltIsIgnored() throws IOException {
         Path path = DIRECTORY.resolve("file");
         ByteBuffer block = JournalBlock.mark(7, 1, JournalBlock.START);
         byte[] bytes = new byte[block.remaining()];
@@ -85,7 +85,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void everyLifeOfAFileHasAnotherSalt() throws IOException {
+    void recycledFileGetsANewSalt() throws IOException {
         AtomicInteger renamed = new AtomicInteger();
         Set<Long> salts = new HashSet<>();
         disk.setHook((operation, path) -> {
@@ -106,7 +106,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void fileIsForcedBeforeItGetsItsNameAndTheNameBeforeItIsUsed() throws IOException {
+    void newFileAndItsDirectoryEntryAreFsyncedBeforeUse() throws IOException {
         SimulatedDisk[] found = new SimulatedDisk[1];
         disk.setHook((operation, path) -> {
             boolean isNamed =
@@ -128,7 +128,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void surplusSparesGiveTheirDiskBack() throws IOException {
+    void surplusSpareFilesAreDeleted() throws IOException {
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
             submit(journal, 40, "c");
             assertThat(named(".journal")).hasSizeGreaterThan(8);
@@ -161,7 +161,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void blocksOfAnySizeLeaveRoomForTheEndMark() throws IOException {
+    void endMarkerAlwaysFitsInTheFile() throws IOException {
         for (int size = 300; size < 500; size++) {
             SimulatedDisk some = new SimulatedDisk();
             try (FileJournal journal = JournalTrace.open(some, 1)) {
@@ -177,7 +177,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void spareOfAnotherSizeIsMadeToFit() throws IOException {
+    void spareFileIsResizedToTheConfiguredSize() throws IOException {
         put(disk, DIRECTORY.resolve("00000000000000000001.spare"), new byte[100_000]);
         put(disk, DIRECTORY.resolve("00000000000000000002.spare"), new byte[10]);
         JournalTrace.open(disk, 1).close();
@@ -187,7 +187,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void newProcessNeverWritesBehindWhatAnEarlierOneLeft() throws IOException {
+    void reopenedJournalNeverAppendsToOldFiles() throws IOException {
         JournalTrace trace = JournalTrace.of(3);
         List<Path> old = trace.files();
         assertThat(old).isNotEmpty();
@@ -203,7 +203,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void spaceThatComesBackLetsThePreparationSucceed() throws IOException {
+    void preallocationSucceedsAfterDiskSpaceIsFreed() throws IOException {
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
             disk.setHook((operation, path) -> {
                 if (operation == Operation.WRITE && path.toString().endsWith(".spare")) {
@@ -226,7 +226,7 @@ class JournalFilesTest {
     @EnumSource(
             value = Operation.class,
             names = {"WRITE", "FORCE", "RENAME", "FORCE_DIRECTORY"})
-    void preparationThatFailsPoisonsTheJournalWhenTheFileIsNeeded(Operation failing) throws IOException {
+    void failedPreallocationFailsTheJournalAtRollover(Operation failing) throws IOException {
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
             AtomicInteger failures = new AtomicInteger();
             disk.setHook((operation, path) -> {
@@ -249,7 +249,7 @@ class JournalFilesTest {
     }
 
     @Test
-    void fileThatCannotBeRetiredDoesNotStopTheJournal() throws IOException {
+    void failureToRecycleAFileDoesNotStopTheJournal() throws IOException {
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
             submit(journal, 12, "a");
             disk.setHook((operation, path) -> {

@@ -50,7 +50,7 @@ class JournalReplayTest {
     }
 
     @Test
-    void everythingIsAppliedInItsOrderWithItsIndex() throws IOException {
+    void appliesAllCommandsInOrderWithTheirIndexes() throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         JournalReplay.Result result = JournalReplay.run(disk, DIRECTORY, 0, machine);
         assertThat(machine.applied()).isEqualTo(trace.commands());
@@ -61,14 +61,14 @@ class JournalReplayTest {
     }
 
     @Test
-    void whatTheCheckpointHoldsIsNotAppliedAgain() throws IOException {
+    void skipsCommandsCoveredByTheCheckpoint() throws IOException {
         for (int applied = 0; applied <= COMMANDS; applied++) {
             assertThat(replay(disk, applied)).isEqualTo(trace.commands().subList(applied, COMMANDS));
         }
     }
 
     @Test
-    void checkpointInTheMiddleOfABlockIsFound() throws IOException {
+    void replayCanStartInTheMiddleOfABlock() throws IOException {
         SimulatedDisk shared = new SimulatedDisk();
         try (FileJournal journal = JournalTrace.open(shared, 1)) {
             // The commands are submitted together, so most of them share blocks.
@@ -86,7 +86,7 @@ class JournalReplayTest {
     }
 
     @Test
-    void commandThatWasRefusedIsRefusedAgainAndTheReplayGoesOn() throws IOException {
+    void replayContinuesAfterARejectedCommand() throws IOException {
         SimulatedDisk other = new SimulatedDisk();
         try (FileJournal journal = JournalTrace.open(other, 1)) {
             List.of("a", "refuse", "b").forEach(text -> JournalContract.await(journal.submit(command(text))));
@@ -95,13 +95,13 @@ class JournalReplayTest {
     }
 
     @Test
-    void missingOldestFileIsRefused() throws IOException {
+    void failsIfTheOldestFileIsMissing() throws IOException {
         remove(trace.files().get(0));
         assertThat(refusal(0)).hasMessageContaining("expected index 1, found no intact block before index ");
     }
 
     @Test
-    void missingFileInTheMiddleIsRefused() throws IOException {
+    void failsIfAMiddleFileIsMissing() throws IOException {
         remove(trace.files().get(1));
         assertThat(refusal(0)).hasMessageContaining("found no intact block before index ");
     }
@@ -111,7 +111,7 @@ class JournalReplayTest {
      * a file is missing.
      */
     @Test
-    void missingNewestFileIsRefused() throws IOException {
+    void failsIfTheNewestFileIsMissing() throws IOException {
         Path newest = trace.blocks().get(COMMANDS - 1).file();
         for (Path file : trace.files()) {
             if (file.compareTo(newest) >= 0) {
@@ -123,7 +123,7 @@ class JournalReplayTest {
     }
 
     @Test
-    void missingFileThatTheCheckpointCoversIsNotMissed() throws IOException {
+    void toleratesMissingFileCoveredByTheCheckpoint() throws IOException {
         Path oldest = trace.files().get(0);
         long inOldest = trace.blocks().stream()
                 .filter(place -> place.file().equals(oldest))
@@ -133,20 +133,20 @@ class JournalReplayTest {
     }
 
     @Test
-    void checkpointBeyondTheJournalIsRefused() {
+    void failsIfTheCheckpointIsAheadOfTheJournal() {
         assertThat(refusal(COMMANDS + 1))
                 .hasMessageContaining("the journal ends before index %d", COMMANDS + 1)
                 .hasMessageContaining("the checkpoint has applied index %d", COMMANDS + 1);
     }
 
     @Test
-    void checkpointWithoutAnyJournalIsRefused() {
+    void failsIfThereIsACheckpointButNoJournal() {
         disk = new SimulatedDisk();
         assertThat(refusal(1)).hasMessageContaining("the checkpoint has applied index 1");
     }
 
     @Test
-    void newCheckpointStoreBesideAnOldJournalIsRefused() throws IOException {
+    void failsIfTheCheckpointIsEmptyAndTheJournalStartsLater() throws IOException {
         disk = new SimulatedDisk();
         try (FileJournal journal = JournalTrace.open(disk, 1000)) {
             journal.submit(command("x")).join();
@@ -155,7 +155,7 @@ class JournalReplayTest {
     }
 
     @Test
-    void tornEndIsFollowedByTheNextProcessesFile() throws IOException {
+    void replayContinuesAfterATornBlockWithTheFileFromTheNextStart() throws IOException {
         Place last = trace.blocks().get(COMMANDS - 1);
         disk.flipBit(last.file(), last.from() * 8L + 500);
         SimulatedDisk second = disk;
@@ -177,32 +177,32 @@ class JournalReplayTest {
     }
 
     @Test
-    void damagedMagicOfAFileIsRefused() throws IOException {
+    void failsOnCorruptFileMagic() throws IOException {
         change(trace.files().get(0), content -> content.put(0, (byte) 'X'));
         assertThat(refusal(0)).hasMessageMatching(".*\\.journal@0: journal file magic: expected [0-9a-f]{8}, found.*");
     }
 
     @Test
-    void damagedHeaderOfAFileIsRefused() throws IOException {
+    void failsOnCorruptFileHeader() throws IOException {
         change(trace.files().get(0), content -> content.put(16, (byte) ~content.get(16)));
         assertThat(refusal(0)).hasMessageMatching(".*\\.journal@4: journal file CRC: expected [0-9a-f]{8}, found.*");
     }
 
     @Test
-    void fileUnderAnothersNameIsRefused() throws IOException {
+    void failsIfFileNameDoesNotMatchItsHeader() throws IOException {
         List<Path> files = trace.files();
         disk.rename(files.get(0), files.get(1));
         assertThat(refusal(0)).hasMessageMatching(".*\\.journal@8: journal file sequence: expected 2, found 1;.*");
     }
 
     @Test
-    void emptyFileIsRefused() throws IOException {
+    void failsOnEmptyFile() throws IOException {
         disk.setContent(trace.files().get(0), new byte[0]);
         assertThat(refusal(0)).hasMessageContaining("journal file magic");
     }
 
     @Test
-    void refusalNamesTheCommandThatInspects() throws IOException {
+    void errorMessageSuggestsMqInspect() throws IOException {
         remove(trace.files().get(0));
         assertThat(refusal(0)).hasMessageContaining("run 'mq inspect --data-dir DIR'");
     }
@@ -210,14 +210,14 @@ class JournalReplayTest {
     /** A block's stated length is checked against the file size before memory is allocated for the block. */
     @ParameterizedTest
     @ValueSource(ints = {Integer.MAX_VALUE, Integer.MAX_VALUE - 40, -1, Integer.MIN_VALUE, 1 << 20})
-    void lengthThatGoesPastTheFileIsNotBelieved(int length) throws IOException {
+    void lastBlockWithInvalidLengthIsIgnored(int length) throws IOException {
         Place last = trace.blocks().get(COMMANDS - 1);
         change(last.file(), content -> content.putInt(last.from() + 24, length));
         assertThat(replay(disk, 0)).isEqualTo(trace.commands().subList(0, COMMANDS - 1));
     }
 
     @Test
-    void endOfAFileTooShortForABlockIsItsEnd() throws IOException {
+    void trailingBytesTooShortForABlockAreIgnored() throws IOException {
         Place last = trace.blocks().get(COMMANDS - 1);
         byte[] content = disk.content(last.file());
         for (int rest = 0; rest < 2 * JournalBlock.HEADER_BYTES; rest++) {

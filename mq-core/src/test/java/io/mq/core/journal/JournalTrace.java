@@ -23,7 +23,7 @@ final class JournalTrace {
     /** With these sizes, four of the commands that this class writes fill a journal file. */
     private static final JournalConfig CONFIG = new JournalConfig(6 << 10, 1 << 10, 1 << 20, 1 << 10);
 
-    /** The location of a block, excluding its padding. */
+    /** The location of a block, including its padding. */
     record Place(Path file, int from, int to) {}
 
     private final SimulatedDisk disk;

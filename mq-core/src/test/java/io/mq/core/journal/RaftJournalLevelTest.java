@@ -26,7 +26,7 @@ class RaftJournalLevelTest {
     }
 
     @Test
-    void commandThatNodesOfTheFirstLevelCannotReplicateWaitsForTheNext() throws IOException {
+    void commandOver16MiBIsRejectedUntilTheFeatureLevelIsRaised() throws IOException {
         Command<Boolean> large = command("x".repeat(16 << 20));
         try (RaftJournal journal =
                 RaftJournal.open(CONFIG, LogPosition.START, machine, JournalListener.NONE, this::join, Thread::new)) {

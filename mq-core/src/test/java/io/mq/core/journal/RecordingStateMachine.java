@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A state machine that records the applied commands. Tests submit group deletions, because such a command is just one
- * string of any length. A string that begins with "refuse" is rejected, and one that begins with "break" causes an
- * unexpected exception.
+ * A state machine that records the applied commands. Tests use {@code DeleteGroupCommand} as a generic command, because
+ * its only field is a string of any length. If the string begins with "refuse", the command is rejected. If it begins
+ * with "break", the state machine throws an unexpected exception.
  */
 public final class RecordingStateMachine implements StateMachine {
 

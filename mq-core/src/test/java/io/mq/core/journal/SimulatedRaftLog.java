@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * A simulated Raft log that all members share. It never loses a committed entry. The leader's proposals commit
- * immediately, unless they are {@linkplain #leaveInDoubt left in doubt}. Followers receive entries when the test
- * delivers them.
+ * immediately, unless the test asks for an {@linkplain #leaveInDoubt unknown outcome}. Followers receive entries only
+ * when the test calls {@code deliver}.
  *
  * <p>Thread-safe.
  */
@@ -28,8 +28,8 @@ public final class SimulatedRaftLog {
     private Member leader;
 
     /**
-     * Guarded by {@code this}. If not null, the next proposal has an unknown outcome, and this value decides whether it
-     * commits.
+     * Normally null. Otherwise the next proposal fails with {@code OUTCOME_UNKNOWN}, and is actually committed (true)
+     * or lost (false). Guarded by {@code this}.
      */
     private Boolean isUnansweredCommitted;
 
@@ -88,7 +88,7 @@ public final class SimulatedRaftLog {
         public void lead() {
             synchronized (SimulatedRaftLog.this) {
                 deliver(Integer.MAX_VALUE);
-                // A new leader first appends an entry without commands.
+                // Skip one index, because a real Raft leader starts its term with an entry that has no commands.
                 last = new LogPosition(last.term() + 1, last.index() + 1);
                 leader = this;
             }

@@ -25,12 +25,12 @@ class NamesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ".", "..", " ", "a b", "a/b", "a\\b", "a\0", "ä", "a:b", "é", "日本", "a\n", "😀", "a*", "A@"})
-    void anythingElseIsRefused(String name) {
+    void rejectsInvalidNames(String name) {
         assertThat(refusalOf(name).reason()).isEqualTo(Reason.INVALID_NAME);
     }
 
     @Test
-    void everyAsciiCharacterIsJudgedByTheRule() {
+    void acceptsExactlyTheAllowedAsciiCharacters() {
         for (char c = 0; c < 128; c++) {
             boolean isAllowed = String.valueOf(c).matches("[A-Za-z0-9._-]");
             assertThat(refusalOf("x" + c) == null).as("character %d", (int) c).isEqualTo(isAllowed);
@@ -44,21 +44,21 @@ class NamesTest {
     }
 
     @Test
-    void configuredLengthIsTheBound() {
+    void enforcesTheConfiguredMaximumLength() {
         assertThat(Names.requireValid("topic name", "12345", 5)).isEqualTo("12345");
         assertThat(catchThrowableOfType(BrokerException.class, () -> Names.requireValid("topic name", "123456", 5)))
                 .hasMessageContaining("1 to 5 characters");
     }
 
     @Test
-    void refusalNamesFieldNameAndRule() {
+    void errorIncludesFieldNameAndAllowedCharacters() {
         BrokerException refusal = refusalOf("a b");
         assertThat(refusal).hasMessageContainingAll("topic name", "'a b'", "A-Z a-z 0-9 . _ -");
         assertThat(refusal.metadata()).containsEntry("field", "topic name");
     }
 
     @Test
-    void refusalShowsOnlyTheBeginningOfAVeryLongName() {
+    void errorTruncatesAVeryLongName() {
         assertThat(refusalOf("x".repeat(1_000_000)).getMessage()).hasSizeLessThan(300);
     }
 }

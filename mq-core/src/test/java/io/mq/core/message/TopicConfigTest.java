@@ -43,7 +43,7 @@ class TopicConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PT0S", "PT-1S", "PT0.0009S", "PT9223372036854775807S", "PT-9223372036854775807S"})
-    void retentionThatCannotBeKeptIsRefused(Duration retention) {
+    void rejectsRetentionOutOfRange(Duration retention) {
         assertRefused(() -> retention(retention), "config.retention");
     }
 
@@ -60,7 +60,7 @@ class TopicConfigTest {
     }
 
     @Test
-    void bytesMustBePositive() {
+    void sizeLimitsMustBePositive() {
         assertRefused(() -> bytes(0), "config.retention_bytes");
         assertRefused(() -> bytes(-1), "config.retention_bytes");
         assertRefused(() -> messageMax(0), "config.message_bytes_max");
@@ -68,7 +68,7 @@ class TopicConfigTest {
     }
 
     @Test
-    void changeSetsWhatItSaysAndLeavesTheRest() {
+    void partialUpdateChangesOnlyTheGivenSettings() {
         TopicConfig present = new TopicConfig(
                 Optional.of(Duration.ofDays(1)), OptionalLong.of(1000), OptionalInt.of(100), Optional.of(true));
         assertThat(present.with(TopicConfig.DEFAULTS)).isEqualTo(present);

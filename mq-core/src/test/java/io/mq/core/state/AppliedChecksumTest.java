@@ -37,7 +37,7 @@ class AppliedChecksumTest {
     }
 
     @Test
-    void restartsFromCheckpointsChangeNoChecksum() {
+    void restartFromACheckpointPreservesTheChecksum() {
         Seeds.forEach(20, random -> {
             long seed = random.nextLong();
             StateFixture steady = replica();
@@ -59,7 +59,7 @@ class AppliedChecksumTest {
     }
 
     @Test
-    void anotherEntryChangesAllLaterChecksums() throws IOException {
+    void differentEntryChangesAllLaterChecksums() throws IOException {
         StateFixture one = replica();
         StateFixture other = replica();
         applyEntry(one, new BarrierCommand(), 1);
@@ -79,7 +79,7 @@ class AppliedChecksumTest {
     }
 
     @Test
-    void anotherAnswerToTheSameEntryChangesTheChecksum() throws IOException {
+    void differentResultForTheSameEntryChangesTheChecksum() throws IOException {
         StateFixture one = replica();
         StateFixture other = replica();
         applyEntry(one, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, StateFixture.NOW), 1);
@@ -92,7 +92,7 @@ class AppliedChecksumTest {
     }
 
     @Test
-    void nothingIsKeptOrComparedWhileOlderNodesMayTakePart() throws IOException {
+    void checksumIsDisabledAtOlderFeatureLevels() throws IOException {
         StateFixture replica = StateFixture.create();
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
 

@@ -14,21 +14,21 @@ class CommandHandlersTest {
             .on(DeleteGroupCommand.class, command -> command.group().equals("g"));
 
     @Test
-    void commandIsAppliedByItsRule() throws IOException {
+    void dispatchesCommandToItsHandler() throws IOException {
         handlers.on(BarrierCommand.class, barrier -> false);
         assertThat(handlers.apply(new DeleteGroupCommand("g"))).isTrue();
         assertThat(handlers.apply(new BarrierCommand())).isFalse();
     }
 
     @Test
-    void commandWithoutARuleIsNamedAtTheStart() {
+    void completenessCheckReportsAMissingHandler() {
         assertThatIllegalStateException()
                 .isThrownBy(handlers::requireComplete)
                 .withMessage("no part of the state has a handler for AppendCommand");
     }
 
     @Test
-    void secondRuleForACommandIsRefused() {
+    void rejectsDuplicateHandler() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> handlers.on(DeleteGroupCommand.class, command -> true))
                 .withMessage("two parts of the state have a handler for DeleteGroupCommand");

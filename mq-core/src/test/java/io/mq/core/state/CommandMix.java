@@ -51,8 +51,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A seeded mix of all commands, both valid and invalid. Each run creates new commands, because applying a command
- * modifies its batch.
+ * Generates a random but reproducible sequence of commands, both valid and invalid. Generate the sequence again for
+ * each use, because applying a command modifies its batch.
  */
 final class CommandMix {
 
@@ -171,7 +171,7 @@ final class CommandMix {
             int id = random.nextInt(KEYS);
             return new AddTopicKeyCommand(new TopicKey(1 + id % 2, id, random.nextInt(2), new byte[] {(byte) id}));
         } else if (dice < 49) {
-            // Enable encryption late or never, because all later batches must be encrypted.
+            // Enable encryption only rarely, because it cannot be turned off and plaintext batches need testing too.
             isEncrypting |= random.nextInt(6) == 0;
             return isEncrypting ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BarrierCommand();
         } else if (dice < 50) {
@@ -223,7 +223,7 @@ final class CommandMix {
         if (random.nextInt(8) != 0 != isEncrypting) {
             return new AppendCommand(partition, batch);
         }
-        // The initial topics have keys with these ids.
+        // Pick a key id that matches the topic: next() gives even key ids to topic 1 and odd key ids to topic 2.
         int id = (partition.topicId() - 1) % 2 + 2 * random.nextInt(KEYS / 2);
         return new AppendCommand(
                 partition, EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), id, UNCHANGED));

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same commands produce the same results, equal state and byte-identical segments, however they are applied. */
+/**
+ * The same commands must produce the same results, equal state and byte-identical segments, regardless of when flushes,
+ * checkpoints and restarts happen.
+ */
 class DeterminismTest {
 
     private static final int SEEDS = 40;
@@ -86,7 +89,7 @@ class DeterminismTest {
 
     @Test
     @Tag("slow")
-    void groupingOfFlushesChangesNothing() {
+    void flushTimingDoesNotAffectTheState() {
         Seeds.forEach(SEEDS, random -> {
             long seed = random.nextLong();
             Outcome each = run(seed, i -> true);
@@ -112,7 +115,7 @@ class DeterminismTest {
 
     @Test
     @Tag("slow")
-    void checkpointAndReplayGiveTheSameBytesWhereverTheyComeAndWhateverSurvives() {
+    void randomCheckpointsAndPowerFailuresGiveTheSameBytes() {
         AtomicInteger restarts = new AtomicInteger();
         Seeds.forEach(SEEDS, random -> {
             long seed = random.nextLong();
@@ -149,7 +152,7 @@ class DeterminismTest {
 
     /** A node discards its state before it installs a snapshot from another node. */
     @Test
-    void discardedStateIsAsGoodAsNew() {
+    void discardedStateEqualsANewState() {
         Seeds.forEach(SEEDS, random -> {
             StateFixture fixture = StateFixture.create();
             CommandMix.of(random.nextLong(), COMMANDS).forEach(fixture::answer);

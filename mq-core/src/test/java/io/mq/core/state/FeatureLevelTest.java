@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelTest {
 
     @Test
-    void checkpointOfANewerLevelIsRefused() {
+    void rejectsCheckpointWithUnsupportedFeatureLevel() {
         StateImage newer =
                 StateImage.EMPTY.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, FeatureLevels.NEWEST + 1L));
 

@@ -195,7 +195,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void anyChangesLeaveWhatALookThroughAllOfThemWouldLeave() {
+    void matchesANaiveModelUnderRandomChanges() {
         Seeds.forEach(20, random -> {
             found = none();
             expected = new NaiveProducers();
@@ -208,7 +208,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void nextSequencesAreInTheOrderOfPartitions() {
+    void nextSequencesAreSortedByPartition() {
         found.open(7, OptionalInt.empty(), Instant.EPOCH);
         for (int partition : new int[] {9, 2, 100, 0}) {
             store(new PartitionId(1, partition), batch(7, 1, partition, Instant.EPOCH));
@@ -217,7 +217,7 @@ class ProducerStatesTest {
     }
 
     @Test
-    void producersThatAreUsedAgainOrForgottenLeaveNoMinuteBehind() {
+    void lastUseIndexRemovesEmptyBuckets() {
         ProducersByUse byUse = new ProducersByUse();
         ProducerState first = new ProducerState(1, 1, 0);
         ProducerState used = new ProducerState(1, 1, 3 * ProducersByUse.GRAIN_MILLIS);
@@ -241,7 +241,7 @@ class ProducerStatesTest {
 
     @Test
     @Tag("slow")
-    void costOfAProducerOrTopicDoesNotGrowWithAllThatAreHeld() {
+    void operationCostDoesNotGrowWithTheNumberOfProducers() {
         Instant between = Instant.EPOCH.plus(Duration.ofHours(1));
         Instant later = between.plus(Duration.ofHours(1));
         for (int id = 0; id < MANY; id++) {

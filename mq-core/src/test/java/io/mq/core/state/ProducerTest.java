@@ -83,7 +83,7 @@ class ProducerTest {
     }
 
     @Test
-    void batchThatIsSentAgainIsStoredOnce() {
+    void retriedBatchIsStoredOnce() {
         open(ID);
         assertThat(append(0, 3)).isEqualTo(new Appended(0, false));
         assertThat(append(3, 2)).isEqualTo(new Appended(3, false));
@@ -93,14 +93,14 @@ class ProducerTest {
     }
 
     @Test
-    void sequencesOfPartitionsAreApart() {
+    void sequencesAreIndependentPerPartition() {
         open(ID);
         append(0, 3);
         assertThat(fixture.apply(batch(topic.partition(1), 1, 0, 1))).isEqualTo(new Appended(0, false));
     }
 
     @Test
-    void gapIsRefusedWithWhatComesNext() {
+    void sequenceGapIsRejectedWithTheExpectedSequence() {
         open(ID);
         assertRefused(batch(partition, 1, 1, 1), Reason.SEQUENCE_GAP, "found 1", "starting at 0");
         append(0, 3);
@@ -109,7 +109,7 @@ class ProducerTest {
     }
 
     @Test
-    void duplicateOfLongAgoIsRefusedAsOneWhosePlaceIsForgotten() {
+    void oldDuplicateIsRejectedWithSequenceForgotten() {
         open(ID);
         for (int i = 0; i <= ProducerSequences.RECENT_MAX; i++) {
             append(i, 1);
@@ -119,7 +119,7 @@ class ProducerTest {
     }
 
     @Test
-    void sequencesStartOverAfterTheLastNumber() {
+    void sequenceNumbersWrapAround() {
         open(ID);
         append(0, 3);
         fixture.state()
@@ -136,7 +136,7 @@ class ProducerTest {
     }
 
     @Test
-    void newerEpochFencesTheOlderAndGoesOnWithItsSequences() {
+    void newEpochFencesTheOldEpochAndContinuesItsSequences() {
         assertThat(open(ID)).isEqualTo(new Opened(1, Map.of()));
         append(0, 3);
         assertThat(open(ID)).isEqualTo(new Opened(2, Map.of(0, 3)));
@@ -154,7 +154,7 @@ class ProducerTest {
     }
 
     @Test
-    void idleProducerIsForgottenAndAnActiveOneStays() {
+    void onlyIdleProducersExpire() {
         open(ID);
         open(7);
         fixture.apply(batch(partition, 1, 0, 1, LATER));
@@ -169,7 +169,7 @@ class ProducerTest {
     }
 
     @Test
-    void retryKeepsAProducerFromBeingForgotten() {
+    void retryPostponesProducerExpiry() {
         open(ID);
         append(0, 1);
         fixture.apply(batch(partition, 1, 0, 1, LATER));
@@ -178,7 +178,7 @@ class ProducerTest {
     }
 
     @Test
-    void deletedTopicTakesTheSequencesWithIt() {
+    void deletingATopicRemovesItsSequences() {
         open(ID);
         append(0, 1);
         fixture.apply(new DeleteTopicCommand(topic.id()));

@@ -36,7 +36,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/** Seeded queue and scheduling commands, with so few ids and offsets that they often collide. */
+/**
+ * Generates random queue and scheduling commands. They use only a few ids and offsets, so that different commands often
+ * affect the same message.
+ */
 public final class QueueCommandMix {
     private static final RetryPolicy RETRIES = new RetryPolicy(
             2, Duration.ofSeconds(1), Duration.ofSeconds(9), RetryPolicy.AfterLastAttempt.DEAD_LETTER, 2);

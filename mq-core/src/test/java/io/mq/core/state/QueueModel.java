@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A simple, unoptimized model of the message states that the manual specifies for a queue. */
+/** A simple reference implementation of a queue's documented message states, for comparison with the real queue. */
 final class QueueModel {
     private final RetryPolicy retries;
     private final List<Message> messages = new ArrayList<>();
@@ -22,7 +22,7 @@ final class QueueModel {
         long key;
         long expiresAt;
 
-        /** Blocked messages are also represented as READY. */
+        /** Never BLOCKED. A blocked message is stored as READY, and {@code state(int)} works out that it is blocked. */
         DeliveryState state = DeliveryState.READY;
 
         long until;
@@ -109,11 +109,14 @@ final class QueueModel {
         }
     }
 
-    /** Fails if the message is settled, is already leased, or overtakes an earlier message with its key. */
+    /**
+     * Records a lease. Fails the test if the message was not ready, or if it overtakes an earlier message with the same
+     * key.
+     */
     void leased(int offset, LeaseDemand demand, long now) {
         Message message = messages.get(offset);
         assertThat(message.state)
-                .as("what offset %d was when it was leased", offset)
+                .as("state of offset %d before the lease", offset)
                 .isEqualTo(DeliveryState.READY);
         for (int other = 0; other < size(); other++) {
             Message sibling = messages.get(other);
@@ -121,7 +124,7 @@ final class QueueModel {
                 assertThat(demand.takesKeyRuns()
                                 && sibling.leaseId == demand.lease().id()
                                 && other < offset)
-                        .as("offset %d comes behind %d of its key, in one run", offset, other)
+                        .as("offset %d follows offset %d with the same key in the same lease", offset, other)
                         .isTrue();
             }
         }
@@ -130,7 +133,7 @@ final class QueueModel {
         message.until = now + demand.lease().millis();
     }
 
-    /** Returns whether the settlement applies. */
+    /** Applies a settlement to the model. Returns false if the queue should ignore the settlement. */
     boolean settle(MessageSettlement settlement, long now) {
         int offset = (int) settlement.offset();
         Message message = messages.get(offset);

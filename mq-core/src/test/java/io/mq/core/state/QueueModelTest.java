@@ -62,7 +62,9 @@ class QueueModelTest {
     private static final int SEEDS = 1000;
     private static final int STEPS = 120;
 
-    /** This first offset makes the messages span two pages of the backlog. */
+    /**
+     * The offset of the first message. It is just below a page boundary, so that the messages span two backlog pages.
+     */
     private static final int FIRST = 1010;
 
     private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
@@ -87,7 +89,7 @@ class QueueModelTest {
     private final Set<DeliveryState> seen = EnumSet.noneOf(DeliveryState.class);
 
     @Test
-    void nothingSettledReturnsNothingIsLostAndNoMessageOvertakesOneOfItsKey() {
+    void queueNeverLosesMessagesRedeliversSettledOnesOrBreaksKeyOrder() {
         Seeds.forEach(SEEDS, random -> new Run(random).toItsEnd());
 
         if (Seeds.areMany()) {
@@ -200,7 +202,7 @@ class QueueModelTest {
         }
 
         private List<MessageSettlement> lease(int messagesMax, int held) {
-            // A leader may not have seen the messages that another leader has admitted.
+            // Sometimes add the last few messages to the queue again, as a new leader with a stale view would.
             int from = Math.max(0, model.size() - random.nextInt(3));
             Admission admission = new Admission(
                     FIRST + from, FIRST + published.size(), List.copyOf(published.subList(from, published.size())));
@@ -223,7 +225,7 @@ class QueueModelTest {
             for (Granted each : granted) {
                 model.leased((int) each.offset() - FIRST, demand, now);
                 assertThat(each.attempt() == 1 || each.attempt() < retries.maxAttempts() || granted.size() == 1)
-                        .as("a last attempt comes alone")
+                        .as("a last attempt is delivered in its own batch")
                         .isTrue();
             }
             List<MessageSettlement> acks = granted.stream()
@@ -271,7 +273,7 @@ class QueueModelTest {
                         RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
                 assertThat(commit(burials.get(burials.size() - 1))).isTrue();
                 deadLettered += dead.size();
-                assertThat(commit(any(burials))).as("a burial that comes again").isFalse();
+                assertThat(commit(any(burials))).as("repeated dead-lettering").isFalse();
             }
         }
 

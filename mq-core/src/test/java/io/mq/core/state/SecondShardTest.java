@@ -66,7 +66,7 @@ class SecondShardTest {
     }
 
     @Test
-    void holdsItsShareOfATopicsPartitions() {
+    void shardHoldsOnlyItsAssignedPartitions() {
         Topic orders = put(topic(4, "orders", 7));
         assertThat(held(orders)).containsExactly(0, 3, 6);
         assertThat(held(put(topic(5, "one", 1)))).isEmpty();
@@ -78,7 +78,7 @@ class SecondShardTest {
     }
 
     @Test
-    void holdsWhatThePlacementSaysAlsoAfterARestart() throws IOException {
+    void explicitPlacementIsAppliedAndSurvivesRestart() throws IOException {
         Placement placement = new Placement(Stream.of(0, 1, 1)
                 .map(shard -> List.of(new Placement.Part(0, shard)))
                 .toList());
@@ -100,7 +100,7 @@ class SecondShardTest {
     }
 
     @Test
-    void placementOfAnOlderTopicIsKeptOnceTheUpgradeHasEnded() throws IOException {
+    void placementOfExistingTopicIsCheckpointedAfterTheUpgrade() throws IOException {
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         Topic orders = put(topic(4, "orders", 7));
         StateImage older = checkpoint(store);
@@ -116,7 +116,7 @@ class SecondShardTest {
     }
 
     @Test
-    void takesMorePartitionsAndNeverFewer() {
+    void partitionCountGrowsButNeverShrinks() {
         put(topic(4, "orders", 4));
         append(topic(4, "orders", 4), 3);
         assertThat(held(put(topic(4, "orders", 7)))).containsExactly(0, 3, 6);
@@ -126,7 +126,7 @@ class SecondShardTest {
     }
 
     @Test
-    void topicThatTheCatalogHasRecreatedTakesTheOldOnesPlace() {
+    void recreatedTopicReplacesTheOldTopic() {
         Topic old = put(topic(4, "orders", 4));
         Topic anew = put(topic(8, "orders", 4));
         assertThat(held(old)).isEmpty();
@@ -146,7 +146,7 @@ class SecondShardTest {
     }
 
     @Test
-    void producersEpochIsTakenOverAndEarlierOnesAreFenced() {
+    void adoptingAProducerEpochFencesEarlierEpochs() {
         Topic orders = put(topic(4, "orders", 4));
         Opened opened = fixture.apply(new AdoptProducerCommand(7, 5, orders.id(), NOW));
         assertThat(opened.epoch()).isEqualTo(5);
@@ -166,7 +166,7 @@ class SecondShardTest {
     }
 
     @Test
-    void catalogTellsWhatItHasDeletedFromWhatItHasNotComeTo() throws IOException {
+    void catalogDistinguishesDeletedTopicsFromUnassignedIds() throws IOException {
         StateFixture catalog = StateFixture.create();
         int id = catalog.applyAndReveal(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, NOW))
                 .topic()

@@ -95,7 +95,7 @@ class SequenceMapTest {
     }
 
     @Test
-    void allWaysToFindSomethingAgreeAfterAnyChanges() {
+    void lookupsMatchAPlainMapUnderRandomChanges() {
         Seeds.forEach(20, random -> {
             for (int i = 0; i < 100; i++) {
                 change(random);
@@ -108,7 +108,7 @@ class SequenceMapTest {
     }
 
     @Test
-    void whatWasRemovedByProducerAndTopicLeavesNothingBehind() {
+    void removingProducersAndTopicsLeavesNoIndexEntries() {
         found.put(new ProducerSequences.Key(1, new PartitionId(1, 0)), ProducerSequences.NONE);
         found.put(new ProducerSequences.Key(1, new PartitionId(2, 0)), ProducerSequences.NONE);
         found.put(new ProducerSequences.Key(2, new PartitionId(2, 0)), ProducerSequences.NONE);

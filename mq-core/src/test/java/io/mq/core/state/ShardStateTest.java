@@ -88,7 +88,7 @@ class ShardStateTest {
     }
 
     @Test
-    void sameTopicIsCreatedOnceOnly() {
+    void createTopicIsIdempotent() {
         Created first = create("a", 2, WEEK);
         Created again = create("a", 2, WEEK);
         assertThat(first.isNew()).isTrue();
@@ -97,7 +97,7 @@ class ShardStateTest {
     }
 
     @Test
-    void topicWithOtherSettingsIsRefused() {
+    void rejectsCreatingAnExistingTopicWithDifferentSettings() {
         create("a", 2, WEEK);
         state.takeDelta(fixture.position());
         BrokerException otherPartitions = refusal(new CreateTopicCommand("a", 3, WEEK, 4096, NOW));
@@ -110,7 +110,7 @@ class ShardStateTest {
     }
 
     @Test
-    void alteredTopicGetsMorePartitionsAndKeepsWhatIsNotSaid() {
+    void alterTopicAddsPartitionsAndKeepsUnspecifiedSettings() {
         Topic topic = create("a", 2, WEEK).topic();
         TopicConfig change =
                 new TopicConfig(Optional.empty(), OptionalLong.of(1000), OptionalInt.empty(), Optional.empty());
@@ -134,7 +134,7 @@ class ShardStateTest {
     }
 
     @Test
-    void recreatedTopicIsAnotherAndIdsAreNeverUsedAgain() throws IOException {
+    void recreatedTopicIsEmptyAndIdsAreNeverReused() throws IOException {
         Topic first = create("a");
         fixture.applyAndReveal(append(first.partition(0), "old"));
         fixture.applyAndReveal(commit(first.partition(0), 1));
@@ -153,7 +153,7 @@ class ShardStateTest {
     }
 
     @Test
-    void commandsForATopicThatIsGoneAreRefused() {
+    void rejectsCommandsForADeletedTopic() {
         Topic topic = create("a");
         fixture.applyAndReveal(new DeleteTopicCommand(topic.id()));
         state.takeDelta(fixture.position());
@@ -169,7 +169,7 @@ class ShardStateTest {
     }
 
     @Test
-    void appendAnswersTheOffsetAndBecomesVisibleWithTheFlush() {
+    void appendReturnsItsOffsetAndBecomesVisibleAfterFlush() {
         Topic topic = create("a");
         assertThat(fixture.apply(append(topic.partition(0), "x")).baseOffset()).isZero();
         assertThat(fixture.apply(append(topic.partition(0), "y")).baseOffset()).isEqualTo(1);
@@ -195,7 +195,7 @@ class ShardStateTest {
      * The state machine itself must fence the former owner, because two nodes may both act as the group's coordinator.
      */
     @Test
-    void whoeverHasLostAPartitionCommitsNothingMore() {
+    void commitFromThePreviousOwnerIsFenced() {
         PartitionId partition = partitionWithMessages(5);
         long first = fixture.apply(new AssignPartitionCommand("g", partition, 0));
         assertThat(fixture.apply(commitInGeneration(partition, 1, first))).isEqualTo(new Committed(1));
@@ -206,7 +206,7 @@ class ShardStateTest {
     }
 
     @Test
-    void seekIsNotUndoneByWhatWasSentBefore() {
+    void seekFencesCommitsFromTheEarlierGeneration() {
         PartitionId partition = partitionWithMessages(5);
         long generation = fixture.apply(new AssignPartitionCommand("g", partition, 0));
         fixture.apply(commitInGeneration(partition, 4, generation));
@@ -219,11 +219,11 @@ class ShardStateTest {
     }
 
     /**
-     * During a cluster upgrade, nodes count generations only in memory. Generations that are stored later must not
-     * reuse those numbers.
+     * Until a cluster upgrade is finished, a group coordinator counts generations only in memory. The first generation
+     * stored after the upgrade must be higher than that count.
      */
     @Test
-    void generationsGoOnBehindThoseThatANodeHasCounted() {
+    void storedGenerationsContinueAfterInMemoryGenerations() {
         PartitionId partition = partitionWithMessages(1);
         assertThat(fixture.apply(commitInGeneration(partition, 1, 7))).isEqualTo(new Committed(1));
         assertThat(fixture.apply(new AssignPartitionCommand("g", partition, 7))).isEqualTo(8);
@@ -231,7 +231,7 @@ class ShardStateTest {
     }
 
     @Test
-    void generationsGoWithTheGroupsOffsets() {
+    void deletingAGroupResetsItsGenerations() {
         PartitionId partition = partitionWithMessages(1);
         fixture.apply(new AssignPartitionCommand("g", partition, 0));
         assertThat(fixture.apply(new DeleteGroupCommand("g"))).isTrue();
@@ -256,7 +256,7 @@ class ShardStateTest {
     }
 
     @Test
-    void offsetBeyondTheEndOrNegativeIsRefusedWithBothEnds() {
+    void outOfRangeCommitIsRejectedWithTheValidRange() {
         Topic topic = create("a");
         fixture.applyAndReveal(append(topic.partition(0), "x"));
         state.takeDelta(fixture.position());
@@ -268,7 +268,7 @@ class ShardStateTest {
     }
 
     @Test
-    void deletedGroupIsForgottenAndMayCommitAgain() {
+    void deletedGroupLosesItsOffsetsAndMayCommitAgain() {
         Topic topic = create("a");
         fixture.applyAndReveal(append(topic.partition(0), "x"));
         fixture.apply(commit(topic.partition(0), 1));
@@ -280,7 +280,7 @@ class ShardStateTest {
     }
 
     @Test
-    void startAdvancesWithinTheLog() {
+    void logStartNeverDecreasesOrPassesTheEnd() {
         Topic topic = create("a");
         for (int i = 0; i < 5; i++) {
             fixture.applyAndReveal(append(topic.partition(0), "x"));
@@ -297,7 +297,7 @@ class ShardStateTest {
     }
 
     @Test
-    void fullDiskStallsUntilThereIsRoomAndKeepsCheckpointsAway() {
+    void fullDiskBlocksFlushesAndCheckpointsUntilSpaceIsFreed() {
         Topic topic = create("a");
         fixture.disk().setCapacity(0);
         fixture.apply(append(topic.partition(0), "x"));
@@ -326,7 +326,7 @@ class ShardStateTest {
     }
 
     @Test
-    void seekMovesBackAndForthAndForgetsTheNote() {
+    void seekMovesInBothDirectionsAndClearsOffsetMetadata() {
         Topic topic = create("a");
         for (int i = 0; i < 5; i++) {
             fixture.apply(append(topic.partition(0), "m" + i));
@@ -342,7 +342,7 @@ class ShardStateTest {
     }
 
     @Test
-    void seekOutOfRangeInOnePartitionChangesNoneOfThem() {
+    void seekOutOfRangeInOnePartitionChangesNoPartition() {
         Topic topic = create("a");
         fixture.apply(append(topic.partition(0), "m"));
         state.reveal();
@@ -357,7 +357,7 @@ class ShardStateTest {
     }
 
     @Test
-    void listenerIsToldWhatBecameVisibleAndWhen() {
+    void listenerIsNotifiedWhenChangesBecomeVisible() {
         List<String> reported = new ArrayList<>();
         state.setListener(new StateListener() {
             @Override

@@ -136,7 +136,10 @@ public final class StateFixture {
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
 
-        /** Returns the segment files of existing topics. The files of deleted topics are removed at varying times. */
+        /**
+         * Returns the segment files of existing topics. Deleted topics are left out, because the time at which their
+         * files are removed differs between runs.
+         */
         Set<String> segmentsOfTopics() {
             return segments.keySet().stream()
                     .filter(file -> topics.stream()

@@ -105,7 +105,7 @@ class StateImageCodecTest {
     }
 
     @Test
-    void whatWasEncodedIsDecoded() {
+    void randomImagesRoundTrip() {
         Seeds.forEach(200, random -> {
             StateImage image = image(random);
             assertThat(decoded(encoded(image))).isEqualTo(image);
@@ -131,7 +131,7 @@ class StateImageCodecTest {
     }
 
     @Test
-    void emptyStateToo() throws IOException {
+    void emptyImageRoundTrips() throws IOException {
         assertThat(decoded(encoded(StateImage.EMPTY))).isEqualTo(StateImage.EMPTY);
     }
 
@@ -144,9 +144,9 @@ class StateImageCodecTest {
                 .withMessage("the state has version 9, but this node reads versions up to 8; upgrade this node");
     }
 
-    /** The node that receives the snapshot may not support a newer version. */
+    /** The encoder must prefer old format versions, because the node that receives the snapshot may run an older mq. */
     @Test
-    void oldestVersionThatHasRoomIsWritten() throws IOException {
+    void writesTheOldestVersionThatCanRepresentTheState() throws IOException {
         StateImage old = StateImage.EMPTY.with(ProducerStates.PRODUCERS, Map.of(1L, new ProducerState(1, 2, 3)));
         assertThat(encoded(old)[3]).isEqualTo((byte) 2);
         StateImage raised = old.with(FeatureLevel.NUMBERS, Map.of("feature_level", 2L));
@@ -194,7 +194,7 @@ class StateImageCodecTest {
     }
 
     @Test
-    void endInTheMiddleIsAFailure() throws IOException {
+    void rejectsTruncatedInput() throws IOException {
         byte[] bytes = encoded(image(new Random(3)));
         byte[] cut = java.util.Arrays.copyOf(bytes, bytes.length - 1);
         assertThatIOException().isThrownBy(() -> decoded(cut)).isInstanceOf(EOFException.class);

@@ -58,7 +58,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void newDirectoryIsStampedWithANodeId() throws IOException {
+    void newDirectoryRecordsTheNodeId() throws IOException {
         try (DataDirectory directory = open(disk)) {
             assertThat(directory.nodeId()).isEqualTo("node-1");
         }
@@ -67,7 +67,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void nodeKeepsItsIdForEver() throws IOException {
+    void nodeIdSurvivesReopening() throws IOException {
         open(disk).close();
         try (DataDirectory again = open(disk)) {
             assertThat(again.nodeId()).isEqualTo("node-1");
@@ -76,7 +76,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void stampIsThereWholeAfterAPowerCutOrNotAtAll() {
+    void nodePropertiesAreWrittenAtomically() {
         Random random = new Random(3);
         AtomicInteger cuts = new AtomicInteger();
         disk.setHook((operation, path) -> {
@@ -91,7 +91,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void secondProcessIsRefusedUntilTheFirstIsGone() throws IOException {
+    void directoryIsLockedUntilClosed() throws IOException {
         DataDirectory first = open(disk);
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.DATA_DIRECTORY_IN_USE);
@@ -101,7 +101,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusedStartGivesTheLockBack() throws IOException {
+    void failedOpenReleasesTheLock() throws IOException {
         stamp("format=2\nnode-id=n\n");
         assertThat(refusal(disk)).isNotNull();
         assertUnlocked();
@@ -132,7 +132,7 @@ class DataDirectoryTest {
                 "format=1\nnode-id=\\u00zz\n",
                 "format=1\nnode-id=\n"
             })
-    void damagedStampIsRefused(String content) throws IOException {
+    void rejectsCorruptNodeProperties(String content) throws IOException {
         stamp(content);
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
@@ -141,14 +141,14 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusedStartLeavesTheStampAsItIs() throws IOException {
+    void failedOpenLeavesNodePropertiesUnchanged() throws IOException {
         stamp("format=7\nnode-id=n\n");
         assertThat(refusal(disk)).isNotNull();
         assertThat(disk.content(STAMP)).isEqualTo("format=7\nnode-id=n\n".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
-    void directoryWithForeignContentIsRefusedUntouched() throws IOException {
+    void directoryWithUnrelatedFilesIsRejectedAndLeftUnchanged() throws IOException {
         disk.createDirectories(ROOT.resolve("photos"));
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.DATA_DIRECTORY_UNUSABLE);
@@ -159,7 +159,7 @@ class DataDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lock", "node.properties.tmp", "runtime", "lost+found"})
-    void whatACutOffStartOrTheLauncherLeavesIsNotForeign(String name) throws IOException {
+    void acceptsFilesLeftByTheLauncherOrAnInterruptedStart(String name) throws IOException {
         disk.createDirectories(ROOT);
         disk.create(ROOT.resolve(name)).close();
         open(disk).close();
@@ -191,7 +191,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void fullDiskIsRefusedAsSuch() throws IOException {
+    void openOnAFullDiskFailsWithDiskFull() throws IOException {
         disk.setHook((operation, path) -> {
             throw new DiskFullException(path, new IOException("No space left on device"));
         });
@@ -209,7 +209,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void topicsGetDirectoriesThatAnyFileSystemTakes() throws IOException {
+    void topicDirectoryNamesFitFileSystemLimits() throws IOException {
         try (DataDirectory directory = open(disk)) {
             Topic plain = topic(7, "orders");
             Topic longest = topic(8, "x".repeat(249));
@@ -222,7 +222,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void topicsThatDifferInCaseOnlyOrWereRecreatedLieApart() throws IOException {
+    void topicDirectoriesAreUniqueEvenIgnoringCase() throws IOException {
         try (DataDirectory directory = open(disk)) {
             List<String> names = List.of(
                     directory.shard(0).topic(topic(1, "Orders")).toString().toLowerCase(Locale.ROOT),

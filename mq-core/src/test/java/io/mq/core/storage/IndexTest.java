@@ -68,7 +68,7 @@ class IndexTest {
     }
 
     @Test
-    void flippedBitOfAnIndexChangesNothing() throws Exception {
+    void lookupsTolerateAFlippedBitInAnIndex() throws Exception {
         for (Path file : indexes) {
             byte[] content = disk.content(file);
             for (int at = 0; at < content.length; at++) {
@@ -82,7 +82,7 @@ class IndexTest {
     }
 
     @Test
-    void indexCutAtAnyByteChangesNothing() throws Exception {
+    void lookupsTolerateATruncatedIndex() throws Exception {
         for (Path file : indexes) {
             byte[] content = disk.content(file);
             for (int length = 0; length < content.length; length++) {
@@ -94,7 +94,7 @@ class IndexTest {
     }
 
     @Test
-    void noiseInPlaceOfAllIndexesChangesNothing() throws Exception {
+    void lookupsTolerateIndexesFilledWithRandomBytes() throws Exception {
         Random random = new Random(5);
         for (Path file : indexes) {
             byte[] noise = new byte[240];
@@ -105,7 +105,7 @@ class IndexTest {
     }
 
     @Test
-    void deletedIndexesChangeNothingAndComeBackForCompleteSegments() throws Exception {
+    void missingIndexesAreToleratedAndRebuiltForCompleteSegments() throws Exception {
         List<byte[]> before = indexes.stream().map(disk::content).toList();
         for (Path file : indexes) {
             disk.delete(file);
@@ -120,7 +120,7 @@ class IndexTest {
     }
 
     @Test
-    void indexesAreNeverForced() throws IOException {
+    void indexesAreNeverFsynced() throws IOException {
         append(fixture, RECORDS, RECORDS + 100);
         List<Path> forced = new ArrayList<>();
         disk.setHook((operation, path) -> {
@@ -133,7 +133,7 @@ class IndexTest {
     }
 
     @Test
-    void diskTooFullForAnIndexCostsNothingButTheHint() throws Exception {
+    void lookupsSucceedWhenTheDiskIsTooFullToRebuildIndexes() throws Exception {
         for (Path file : indexes) {
             disk.delete(file);
         }
@@ -163,7 +163,7 @@ class IndexTest {
      * would then point into the middle of batches.
      */
     @Test
-    void entriesOfATailThatWasCutOffAreNotBelieved() throws Exception {
+    void entriesOfTruncatedBatchesAreIgnored() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
         LogFixture second = LogFixture.open(other, other, SEGMENT_BYTES, writeTailBehindACheckpoint(other));
         List<String> expected = new ArrayList<>();
@@ -187,7 +187,7 @@ class IndexTest {
      * index is opened without a check for stale entries.
      */
     @Test
-    void entriesOfATailThatWasCutOffAreNotBelievedInASegmentThatIsCompleteMeanwhile() throws Exception {
+    void entriesOfTruncatedBatchesAreIgnoredAfterTheSegmentRolls() throws Exception {
         SimulatedDisk other = new SimulatedDisk();
         LogFixture second = LogFixture.open(other, other, SEGMENT_BYTES, writeTailBehindACheckpoint(other));
         second.log().completeRecovery();
@@ -207,11 +207,11 @@ class IndexTest {
     }
 
     /**
-     * Each key of the time index is the latest append time so far, so no record before an entry is newer than the
-     * entry's key.
+     * Lookups by time must be correct even if append times are out of order. For that, the time index stores the
+     * highest append time so far instead of each batch's own time.
      */
     @Test
-    void timesThatGoBackAndForthAreFoundAsByReadingEverything() {
+    void lookupByTimeMatchesAFullScanWhenTimestampsAreOutOfOrder() {
         Seeds.forEach(10, random -> {
             SimulatedDisk other = new SimulatedDisk();
             LogFixture some = LogFixture.open(other, other, SEGMENT_BYTES, LogState.NEW);
@@ -241,7 +241,7 @@ class IndexTest {
     }
 
     @Test
-    void searchReadsNoMoreThanAnIntervalBeyondWhatTheIndexKnows() throws Exception {
+    void lookupScansAboutOneIndexInterval() throws Exception {
         long[] bytes = new long[1];
         WatchedDisk watched = new WatchedDisk(disk);
         LogFixture found = LogFixture.open(disk, watched, SEGMENT_BYTES, checkpoint);

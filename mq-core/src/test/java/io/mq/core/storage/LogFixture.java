@@ -54,7 +54,7 @@ public final class LogFixture {
     /** @param tailBytesMax the size of the tail cache; the other overloads disable the cache */
     public static LogFixture open(SimulatedDisk disk, Disk seen, int segmentBytes, long tailBytesMax, LogState state)
             throws IOException {
-        // Allocating a buffer of the production size would take longer than the rest of a test.
+        // Use a small write buffer, because allocating the production size would take longer than the rest of a test.
         LogStorage storage =
                 new LogStorage(new OpenFiles(seen, 16), ByteBuffer.allocate(700), new TailCache(tailBytesMax));
         return new LogFixture(disk, storage, SegmentLog.open(storage, DIRECTORY, segmentBytes, state));

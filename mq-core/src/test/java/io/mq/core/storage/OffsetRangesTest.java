@@ -10,7 +10,7 @@ class OffsetRangesTest {
     private final OffsetRanges ranges = new OffsetRanges();
 
     @Test
-    void containsWhatWasAddedLastAndNothingThatNeverWas() {
+    void containsTheLatestRangeAndHasNoFalsePositives() {
         Random random = new Random(1);
         BitSet added = new BitSet();
         for (int i = 0; i < 200; i++) {
@@ -27,7 +27,7 @@ class OffsetRangesTest {
     }
 
     @Test
-    void joinsRangesThatTouch() {
+    void mergesAdjacentRanges() {
         ranges.add(20, 30);
         ranges.add(0, 10);
         ranges.add(10, 20);

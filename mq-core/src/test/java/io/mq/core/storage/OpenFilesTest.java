@@ -58,7 +58,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void fileThatWasUsedLastStaysOpen() throws IOException {
+    void recentlyUsedFileStaysOpen() throws IOException {
         touch(0);
         touch(1);
         touch(2);
@@ -74,7 +74,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void fileInUseIsNotClosedHoweverManyAreOpened() throws IOException {
+    void fileInUseIsNeverEvicted() throws IOException {
         List<OpenFiles.Lease> held = new ArrayList<>();
         for (int number = 0; number < 10; number++) {
             write(number, "abc");
@@ -97,7 +97,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void writtenFileIsForcedBeforeItIsClosed() throws IOException {
+    void dirtyFileIsFsyncedBeforeEviction() throws IOException {
         write(0, "abc");
         for (int number = 1; number <= OPEN_MAX; number++) {
             touch(number);
@@ -108,7 +108,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void fileThatWasForcedIsClosedWithoutAnotherForce() throws IOException {
+    void cleanFileIsEvictedWithoutFsync() throws IOException {
         write(0, "abc");
         try (OpenFiles.Lease lease = files.acquire(path(0))) {
             lease.force();
@@ -121,7 +121,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void writeAfterAForceMakesTheFileDirtyAgain() throws IOException {
+    void writeAfterFsyncMakesTheFileDirtyAgain() throws IOException {
         write(0, "abc");
         try (OpenFiles.Lease lease = files.acquire(path(0))) {
             lease.force();
@@ -152,7 +152,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void failedForceIsRememberedForEver() throws IOException {
+    void fsyncFailureIsPermanent() throws IOException {
         write(0, "abc");
         assertThatCode(files::requireNoFailedForce).doesNotThrowAnyException();
         failForces();
@@ -163,7 +163,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void forceThatFailsWhenAFileIsClosedIsRememberedToo() throws IOException {
+    void fsyncFailureDuringEvictionIsPermanent() throws IOException {
         write(0, "abc");
         failForces();
         assertThatIOException().isThrownBy(() -> {
@@ -175,7 +175,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void forgottenFileIsClosedAndAnotherOfItsNameIsAnother() throws IOException {
+    void removedFileIsClosedAndItsPathCanBeReused() throws IOException {
         write(0, "old");
         files.forget(path(0));
         assertThat(disk.openFiles()).isZero();
@@ -188,7 +188,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void forgottenFileStaysOpenForThoseWhoUseIt() throws IOException {
+    void removedFileStaysOpenWhileInUse() throws IOException {
         write(0, "old");
         OpenFiles.Lease reader = files.acquire(path(0));
         files.forget(path(0));
@@ -209,7 +209,7 @@ class OpenFilesTest {
     }
 
     @Test
-    void anyUseKeepsTheBoundAndEveryByte() {
+    void randomUseRespectsTheOpenFileLimitAndLosesNoData() {
         Seeds.forEach(50, random -> {
             SimulatedDisk some = new SimulatedDisk();
             some.createDirectories(DIRECTORY);

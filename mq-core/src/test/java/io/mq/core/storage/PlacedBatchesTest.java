@@ -65,7 +65,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void readersDoNotSeeThemBeforeTheFlush() throws Exception {
+    void batchesAreInvisibleUntilFlushed() throws Exception {
         place(20, 30);
         assertThat(fixture.log().end()).isEqualTo(20);
         assertThat(fixture.payloadsFrom(0, 100_000)).isEqualTo(expected(0, 20));
@@ -75,14 +75,14 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void flushDoesNotWriteThemAgain() throws Exception {
+    void flushDoesNotWriteFsyncedBatchesAgain() throws Exception {
         place(20, 30);
         fixture.disk().setHook((operation, path) -> assertThat(operation).isNotEqualTo(Operation.WRITE));
         assertThat(fixture.log().reveal()).isTrue();
     }
 
     @Test
-    void powerCutLeavesThemWithTheirSegments() throws Exception {
+    void batchesSurvivePowerFailure() throws Exception {
         List<RecordBatch> placed = place(20, 60);
         assertThat(placed).hasSize(40);
         assertThat(fixture.files(".log")).hasSize(4);
@@ -95,7 +95,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void nameOfANewSegmentIsForcedOnce() throws Exception {
+    void directoryIsFsyncedOncePerNewSegment() throws Exception {
         List<Operation> operations = new ArrayList<>();
         fixture.disk().setHook((operation, path) -> operations.add(operation));
         place(20, 22);
@@ -110,7 +110,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void fewerBytesAreNotPlaced() throws Exception {
+    void batchesBelowTheThresholdAreNotWrittenDirectly() throws Exception {
         fixture.append(TIME, payload(20));
         fixture.disk().setHook((operation, path) -> {
             throw new IOException(operation + " of " + path);
@@ -119,7 +119,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void fullDiskPlacesNothingAndALaterFlushWritesAll() throws Exception {
+    void fullDiskDefersTheWriteToALaterFlush() throws Exception {
         fixture.disk().setCapacity(22 * BATCH_BYTES);
         assertThat(place(20, 40)).isEmpty();
         assertThat(fixture.log().reveal()).isFalse();
@@ -129,7 +129,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void failedForceIsAFailureForEver() throws Exception {
+    void fsyncFailureIsPermanent() throws Exception {
         fixture.disk().setHook((operation, path) -> {
             if (operation == Operation.FORCE) {
                 throw new IOException("Input/output error");
@@ -142,7 +142,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void whatTheJournalDoesNotKnowOfGoes() throws Exception {
+    void recoveryTruncatesBatchesMissingFromTheJournal() throws Exception {
         List<RecordBatch> placed = place(20, 60);
         LogFixture found = afterPowerCut();
         assertThat(found.files(".log")).hasSize(4);
@@ -153,7 +153,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void anyFlippedBitIsFoundByTheReplay() throws Exception {
+    void replayDetectsAnyFlippedBit() throws Exception {
         List<RecordBatch> placed = place(20, 22);
         for (long bit = 4L * BATCH_BYTES * 8; bit < 6L * BATCH_BYTES * 8; bit++) {
             LogFixture found = afterPowerCut();
@@ -165,7 +165,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void shortOrMissingFileIsFoundByTheReplay() throws Exception {
+    void replayDetectsATruncatedOrMissingSegment() throws Exception {
         List<RecordBatch> placed = place(20, 40);
         for (int length = 4 * BATCH_BYTES; length < 16 * BATCH_BYTES; length += 37) {
             LogFixture found = afterPowerCut();
@@ -180,7 +180,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void anotherBatchAtThePlaceIsFoundByTheReplay() throws Exception {
+    void replayDetectsABatchThatDiffersFromTheJournal() throws Exception {
         List<RecordBatch> placed = place(20, 22);
         assertThat(catchThrowableOfType(
                         CorruptFileException.class, () -> replay(afterPowerCut(), List.of(placed.get(1)))))
@@ -199,7 +199,7 @@ class PlacedBatchesTest {
     }
 
     @Test
-    void recoveryThatFindsTheDiskFullKeepsThem() throws Exception {
+    void recoveryOnAFullDiskKeepsFsyncedBatches() throws Exception {
         List<RecordBatch> placed = place(20, 30);
         LogFixture full = afterPowerCut();
         full.append(TIME, "x".repeat(300));

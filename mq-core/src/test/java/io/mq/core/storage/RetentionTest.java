@@ -36,7 +36,7 @@ class RetentionTest {
     }
 
     @Test
-    void everythingStaysWithoutALimit() throws IOException {
+    void unlimitedRetentionDeletesNothing() throws IOException {
         assertThat(newStart(
                         TopicConfig.FOREVER,
                         TopicConfig.UNLIMITED,
@@ -45,7 +45,7 @@ class RetentionTest {
     }
 
     @Test
-    void nothingIsGivenUpAsLongAsItsSegmentHasARecordOfAllowedAge() throws IOException {
+    void segmentIsKeptUntilAllItsRecordsHaveExpired() throws IOException {
         Duration age = Duration.ofSeconds(1);
         long lastOfFirst = SEGMENT_RECORDS;
         assertThat(newStart(age, TopicConfig.UNLIMITED, at(lastOfFirst + 1000))).isZero();
@@ -53,14 +53,14 @@ class RetentionTest {
     }
 
     @Test
-    void lastSegmentGoesTooWhenItsYoungestRecordIsTooOld() throws IOException {
+    void activeSegmentExpiresWithItsNewestRecord() throws IOException {
         Duration age = Duration.ofSeconds(1);
         assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1000))).isEqualTo(2 * SEGMENT_RECORDS);
         assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1001))).isEqualTo(RECORDS);
     }
 
     @Test
-    void bytesKeptAreAtLeastWhatIsAskedAndLessThanASegmentMore() throws IOException {
+    void retainedSizeExceedsTheLimitByLessThanOneSegment() throws IOException {
         for (int bytes = 1; bytes <= RECORDS * 128; bytes += 50) {
             long start = newStart(TopicConfig.FOREVER, bytes, at(0));
             long kept = (RECORDS - start) * 128;
@@ -71,7 +71,7 @@ class RetentionTest {
     }
 
     @Test
-    void whicheverLimitIsReachedFirstCounts() throws IOException {
+    void stricterOfAgeAndSizeLimitApplies() throws IOException {
         Duration age = Duration.ofSeconds(1);
         Instant firstIsOld = at(SEGMENT_RECORDS + 1001);
         assertThat(newStart(age, 9 * 128, firstIsOld)).isEqualTo(SEGMENT_RECORDS);
@@ -80,7 +80,7 @@ class RetentionTest {
     }
 
     @Test
-    void clockThatGoesBackKeepsMoreNotLess() throws IOException {
+    void clockMovingBackwardsDoesNotExpireRecordsEarly() throws IOException {
         LogFixture single = LogFixture.create().append(5);
         single.append(TIME - 100_000, "from the past");
         single.log().reveal();
@@ -89,7 +89,7 @@ class RetentionTest {
     }
 
     @Test
-    void segmentIsKeptForItsOwnRecordsWhereTheClockWentBackBehindIt() throws IOException {
+    void unexpiredSegmentIsKeptEvenIfTheNextSegmentHasOlderTimestamps() throws IOException {
         LogFixture turned = LogFixture.create();
         long hour = Duration.ofHours(1).toMillis();
         for (int i = 0; i < 2 * SEGMENT_RECORDS; i++) {
@@ -104,7 +104,7 @@ class RetentionTest {
     }
 
     @Test
-    void damagedSegmentGoesWhenTheNextOneIsTooOld() throws IOException {
+    void corruptSegmentExpiresByTheNextSegmentsTimestamp() throws IOException {
         int lastRecord = (SEGMENT_RECORDS - 1) * 128;
         fixture.disk().flipBit(fixture.files(".log").get(0), 8L * lastRecord);
         Duration age = Duration.ofSeconds(1);
@@ -115,7 +115,7 @@ class RetentionTest {
     }
 
     @Test
-    void nowBeforeAllRecordsGivesNothingUp() throws IOException {
+    void recordsWithFutureTimestampsAreKept() throws IOException {
         assertThat(newStart(Duration.ofMillis(1), TopicConfig.UNLIMITED, at(-1_000_000)))
                 .isZero();
     }
@@ -125,7 +125,7 @@ class RetentionTest {
      * their size.
      */
     @Test
-    void whatIsGivenUpAndStillOnDiskDoesNotCount() throws Exception {
+    void expiredSegmentsStillOnDiskDoNotCountTowardsTheSizeLimit() throws Exception {
         for (int repetition = 0; repetition < 5; repetition++) {
             log.advanceStart(newStart(TopicConfig.FOREVER, 20 * 128, at(0)));
         }
@@ -134,7 +134,7 @@ class RetentionTest {
     }
 
     @Test
-    void whatIsGivenUpIsGoneFromDiskAndTheRestIsRead() throws Exception {
+    void expiredSegmentsAreDeletedAfterTheNextCheckpoint() throws Exception {
         log.checkpointed(fixture.forced());
         log.advanceStart(newStart(TopicConfig.FOREVER, 8 * 128, at(0)));
         log.deleteObsolete();
@@ -149,7 +149,7 @@ class RetentionTest {
     }
 
     @Test
-    void repeatedRetentionOfAGrowingLogAlwaysKeepsWhatIsAsked() {
+    void repeatedRetentionOfAGrowingLogKeepsTheConfiguredSize() {
         Seeds.forEach(20, random -> {
             LogFixture growing = LogFixture.create();
             long bytes = 128L * (1 + random.nextInt(40));

@@ -38,7 +38,7 @@ class ScrubberTest {
     }
 
     @Test
-    void soundLogIsReadToItsEndWithoutAReport() throws IOException {
+    void intactLogIsFullyReadWithoutErrors() throws IOException {
         AtomicLong read = new AtomicLong();
         watched.setWatcher((file, bytesMax) -> read.addAndGet(bytesMax));
         scrubAll();
@@ -48,7 +48,7 @@ class ScrubberTest {
 
     /** The segment is larger than the read buffer and has batches of varying size, so many batches span two reads. */
     @Test
-    void soundLargeSegmentIsReadWithoutAReport() throws IOException {
+    void intactLargeSegmentIsReadWithoutErrors() throws IOException {
         SimulatedDisk large = new SimulatedDisk();
         LogFixture log = LogFixture.open(large, large, 4 << 20, LogState.NEW);
         Random random = new Random(1);
@@ -62,7 +62,7 @@ class ScrubberTest {
     }
 
     @Test
-    void flippedBitAnywhereIsReportedWithItsPlace() throws IOException {
+    void anyFlippedBitIsReportedWithFileAndPosition() throws IOException {
         for (Path file : fixture.files(".log")) {
             byte[] content = disk.content(file);
             for (int at = 0; at < content.length; at++) {
@@ -83,7 +83,7 @@ class ScrubberTest {
     }
 
     @Test
-    void damageOfSeveralSegmentsIsReportedOncePerPass() throws IOException {
+    void eachCorruptSegmentIsReportedOncePerPass() throws IOException {
         disk.flipBit(fixture.files(".log").get(0), 8 * 500);
         disk.flipBit(fixture.files(".log").get(0), 8 * 900);
         disk.flipBit(fixture.files(".log").get(2), 8 * 500);
@@ -94,7 +94,7 @@ class ScrubberTest {
     }
 
     @Test
-    void segmentThatCannotBeReadIsReportedAndTheOthersAreChecked() throws IOException {
+    void unreadableSegmentIsReportedAndTheScrubContinues() throws IOException {
         Path unreadable = fixture.files(".log").get(0);
         disk.flipBit(fixture.files(".log").get(1), 8 * 500);
         watched.setWatcher((file, bytesMax) -> {
@@ -111,7 +111,10 @@ class ScrubberTest {
                                 .startsWith(fixture.files(".log").get(1).toString()));
     }
 
-    /** The budget is exceeded by at most one batch. Each batch is read twice: first its header, then all of it. */
+    /**
+     * A step verifies at most one batch more than its budget. The limit on bytes read is higher, because the scanner
+     * reads ahead.
+     */
     @Test
     void stepReadsNoMoreThanItsBudget() throws IOException {
         AtomicLong read = new AtomicLong();
@@ -127,7 +130,7 @@ class ScrubberTest {
     }
 
     @Test
-    void nextPassSeesWhatCameMeanwhile() throws IOException {
+    void nextPassChecksNewSegments() throws IOException {
         scrubAll();
         fixture.append(30);
         disk.flipBit(fixture.files(".log").get(4), 8 * 100);
@@ -136,7 +139,7 @@ class ScrubberTest {
     }
 
     @Test
-    void segmentsGivenUpMeanwhileArePassedOver() throws IOException {
+    void segmentsExpiredDuringAPassCauseNoErrors() throws IOException {
         scrubber.advance(1);
         fixture.log().checkpointed(fixture.forced());
         fixture.log().advanceStart(RECORDS);
@@ -146,7 +149,7 @@ class ScrubberTest {
     }
 
     @Test
-    void nothingStoredIsAPassToo() throws IOException {
+    void passCompletesWhenThereAreNoLogs() throws IOException {
         Scrubber idle = new Scrubber(List::of, damage::add);
         idle.advance(1000);
         assertThat(idle.passes()).isEqualTo(1);

@@ -56,7 +56,7 @@ class SegmentDamageTest {
     }
 
     @Test
-    void flippedBitOfASegmentCostsOnlyItsOwnBatch() throws Exception {
+    void flippedBitMakesOnlyOneBatchUnreadable() throws Exception {
         flipABitOfEveryByte(".log", (file, content, at) -> {
             LogFixture found = fixture.reopened(checkpoint);
             long damagedOffset = NumberedFile.numberOf(file) + at / 128;
@@ -75,7 +75,7 @@ class SegmentDamageTest {
 
     /** A reader must never get a record that was not appended, or silently skip one. */
     @Test
-    void readerOfADamagedLogGetsARightBeginningAndThenTheError() throws Exception {
+    void readerGetsAllRecordsBeforeTheCorruptionAndThenAnError() throws Exception {
         flipABitOfEveryByte(".log", (file, content, at) -> {
             LogFixture found = fixture.reopened(checkpoint);
             List<String> read = new ArrayList<>();
@@ -86,7 +86,7 @@ class SegmentDamageTest {
     }
 
     @Test
-    void searchByTimeInADamagedLogIsRightOrRefused() throws Exception {
+    void searchByTimeInACorruptLogIsCorrectOrFails() throws Exception {
         flipABitOfEveryByte(".log", (file, content, at) -> {
             LogFixture found = fixture.reopened(checkpoint);
             for (int wanted = 0; wanted < RECORDS; wanted += 13) {
@@ -102,7 +102,7 @@ class SegmentDamageTest {
     }
 
     @Test
-    void segmentCutAtAnyByteIsFoundByWhoReadsIt() throws Exception {
+    void readDetectsATruncatedSegment() throws Exception {
         Path sealed = fixture.files(".log").get(0);
         byte[] content = disk.content(sealed);
         for (int length = 0; length < content.length; length++) {
@@ -117,7 +117,7 @@ class SegmentDamageTest {
     }
 
     @Test
-    void segmentThatIsCutWhileTheLogIsOpenIsFoundToo() throws Exception {
+    void readDetectsASegmentTruncatedWhileTheLogIsOpen() throws Exception {
         Path sealed = fixture.files(".log").get(0);
         byte[] content = disk.content(sealed);
         disk.setContent(sealed, Arrays.copyOf(content, 1000));
@@ -126,7 +126,7 @@ class SegmentDamageTest {
     }
 
     @Test
-    void batchesThatChangedPlacesAreFound() throws Exception {
+    void readDetectsSwappedBatches() throws Exception {
         Path sealed = fixture.files(".log").get(0);
         byte[] content = disk.content(sealed);
         byte[] swapped = content.clone();
@@ -139,11 +139,11 @@ class SegmentDamageTest {
     }
 
     /**
-     * A corrupt length is checked before memory is allocated for it. A cursor with a cached position reads that length
-     * first.
+     * A corrupt batch length must be rejected before a buffer of that size is allocated. The test uses a cursor with a
+     * cached file position, because such a read sees the length before the header has been verified.
      */
     @Test
-    void hugeLengthOfADamagedBatchTakesNoMemory() throws Exception {
+    void corruptBatchLengthDoesNotCauseAHugeAllocation() throws Exception {
         Path active = fixture.files(".log").get(2);
         LogFixture found = fixture.reopened(checkpoint);
         LogCursor cursor = new LogCursor(32);

@@ -33,7 +33,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void newLogIsEmptyAndTakesNoDisk() throws Exception {
+    void newLogIsEmptyAndHasNoFiles() throws Exception {
         assertThat(log.start()).isZero();
         assertThat(log.end()).isZero();
         assertThat(log.read(new LogCursor(0), 1000).isEmpty()).isTrue();
@@ -43,7 +43,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void offsetsFollowEachOtherAcrossBatches() throws Exception {
+    void offsetsAreConsecutiveAcrossBatches() throws Exception {
         fixture.append(TIME, "a", "b", "c");
         fixture.append(TIME, "d");
         fixture.append(TIME, "e", "f");
@@ -53,7 +53,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void appendedRecordIsUnseenUntilItIsFlushed() throws Exception {
+    void appendedRecordIsInvisibleUntilFlushed() throws Exception {
         fixture.append(TIME, "a");
         assertThat(log.end()).isZero();
         assertThat(log.read(new LogCursor(0), 1000).isEmpty()).isTrue();
@@ -63,7 +63,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void segmentIsFullBeforeTheNextOneStartsAndIsNamedByItsFirstOffset() throws IOException {
+    void segmentsRollWhenFullAndAreNamedByBaseOffset() throws IOException {
         fixture.append(40);
         int perSegment = SEGMENT_BYTES / 128;
         List<Path> segments = fixture.files(".log");
@@ -77,7 +77,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void batchLargerThanASegmentGetsOneOfItsOwn() throws Exception {
+    void oversizedBatchGetsItsOwnSegment() throws Exception {
         String large = "x".repeat(2 * SEGMENT_BYTES);
         fixture.append(TIME, "a");
         fixture.append(TIME, large);
@@ -88,7 +88,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void anyOffsetIsReadWithAnyBound() throws Exception {
+    void readsFromAnyOffsetWithAnySizeLimit() throws Exception {
         fixture.append(50);
         for (int offset = 0; offset <= 50; offset++) {
             for (int bytesMax : new int[] {1, 127, 128, 129, 1000, 100_000}) {
@@ -98,7 +98,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void readStaysBelowItsBoundExceptForAFirstBatch() throws Exception {
+    void onlyTheFirstBatchMayExceedTheReadLimit() throws Exception {
         fixture.append(30);
         assertThat(log.read(new LogCursor(0), 128 * 3).batches()).hasSize(3);
         assertThat(log.read(new LogCursor(0), 128 * 3 - 1).batches()).hasSize(2);
@@ -117,7 +117,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void offsetOutsideIsRefusedWithBothEnds() throws IOException {
+    void outOfRangeReadIsRejectedWithTheValidRange() throws IOException {
         fixture.append(30);
         log.advanceStart(10);
         OffsetOutOfRangeException below =
@@ -130,7 +130,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void cursorWithAHintReadsTheSameAsOneWithout() {
+    void cachedCursorPositionDoesNotChangeTheResult() {
         Seeds.forEach(20, random -> {
             LogFixture some = LogFixture.create();
             int count = 0;
@@ -161,7 +161,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void startAdvancesAndNeverGoesBackNorBeyondTheEnd() throws Exception {
+    void logStartNeverDecreasesOrPassesTheEnd() throws Exception {
         fixture.append(30);
         log.advanceStart(10);
         log.advanceStart(5);
@@ -173,7 +173,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void logThatWasGivenUpWhollyGoesOnWithTheNextOffset() throws Exception {
+    void fullyExpiredLogContinuesWithTheNextOffset() throws Exception {
         fixture.append(5);
         log.advanceStart(5);
         fixture.append(2);
@@ -197,7 +197,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void readerOfADeletedSegmentLearnsWhereTheLogStartsNow() throws Exception {
+    void readOfAnExpiredSegmentReportsTheNewLogStart() throws Exception {
         fixture.append(50);
         log.checkpointed(fixture.forced());
         log.advanceStart(40);
@@ -208,7 +208,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void offsetAtATimeIsTheFirstOneAppendedThenOrLater() throws IOException {
+    void searchByTimeReturnsTheFirstOffsetAtOrAfterThatTime() throws IOException {
         fixture.append(RECORDS_OF_THREE_SEGMENTS);
         for (int wanted = 0; wanted < RECORDS_OF_THREE_SEGMENTS; wanted++) {
             assertThat(log.offsetAtTime(TIME + wanted)).isEqualTo(wanted);
@@ -220,7 +220,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void offsetAtATimeIsRightWhereTheClockWentBack() throws IOException {
+    void searchByTimeIsCorrectAfterTheClockMovedBackwards() throws IOException {
         for (long time : new long[] {10, 20, 5, 7, 30, 6, 25, 40}) {
             fixture.append(TIME + time, "x".repeat(900));
         }
@@ -233,7 +233,7 @@ class SegmentLogTest {
 
     /** Retention can delete a segment's file after a search has obtained the list of segments. */
     @Test
-    void searchByTimePassesOverASegmentThatIsDeletedMeanwhile() throws IOException {
+    void searchByTimeSkipsASegmentDeletedByRetention() throws IOException {
         LogFixture cold = fixture.append(RECORDS_OF_THREE_SEGMENTS).reopened(fixture.forced());
         cold.log().advanceStart(20);
         cold.disk().delete(cold.files(".log").get(0));
@@ -242,7 +242,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void searchByTimeDoesNotPassOverAMissingSegment() throws IOException {
+    void searchByTimeFailsIfARetainedSegmentIsMissing() throws IOException {
         LogFixture cold = fixture.append(RECORDS_OF_THREE_SEGMENTS).reopened(fixture.forced());
         cold.log().advanceStart(10);
         cold.disk().delete(cold.files(".log").get(0));
@@ -263,7 +263,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void fullDiskKeepsAppendedRecordsUnseenUntilThereIsRoom() throws Exception {
+    void fullDiskKeepsAppendedRecordsInvisibleUntilSpaceIsFreed() throws Exception {
         fixture.append(20);
         fixture.disk().setCapacity(0);
         fixture.append(TIME, "late");
@@ -296,15 +296,17 @@ class SegmentLogTest {
     }
 
     @Test
-    void statesSayWhatACheckpointHasToKeep() throws IOException {
+    void stateContainsOffsetsActiveSegmentAndLatestAppendTime() throws IOException {
         fixture.append(20);
         log.advanceStart(3);
         assertThat(log.state()).isEqualTo(new LogState(3, 20, 16, 4 * 128, TIME + 19));
     }
 
-    /** After a file is closed, a write-back error would go unreported. */
+    /**
+     * The fsync must come first, because the operating system may not report a write error after the file is closed.
+     */
     @Test
-    void writtenSegmentIsForcedBeforeItsFileIsClosed() throws IOException {
+    void writtenSegmentIsFsyncedBeforeItsFileIsClosed() throws IOException {
         fixture.append(10);
         for (int other = 0; other < 16; other++) {
             fixture.files().acquireOrCreate(DIRECTORY.resolve("other" + other)).close();
@@ -316,7 +318,7 @@ class SegmentLogTest {
     }
 
     @Test
-    void forceReachesEverySegmentThatWasWrittenAndTheDirectory() throws IOException {
+    void fsyncCoversAllWrittenSegmentsAndTheirDirectory() throws IOException {
         fixture.append(40);
         fixture.forced();
         assertThat(fixture.files(".log"))
@@ -327,11 +329,11 @@ class SegmentLogTest {
     }
 
     /**
-     * If data that is already durable were fsynced again, a checkpoint of a thousand partitions would need two thousand
-     * fsyncs.
+     * Files and directories that are already durable must not be fsynced again. Otherwise a checkpoint of 1,000
+     * partitions would need 2,000 fsyncs.
      */
     @Test
-    void forcePassesOverWhatIsOnDisk() throws IOException {
+    void fsyncSkipsFilesThatAreAlreadyDurable() throws IOException {
         fixture.append(1).forced();
         List<Operation> operations = new ArrayList<>();
         fixture.disk().setHook((operation, path) -> operations.add(operation));

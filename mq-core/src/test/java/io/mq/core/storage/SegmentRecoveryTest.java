@@ -36,7 +36,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void nameOfTheDirectoryIsForcedOnceWithTheFirstSegmentAndNotWhenItIsWritten() throws IOException {
+    void directoriesAreFsyncedOnlyByTheFirstLogFsync() throws IOException {
         List<Path> forced = new ArrayList<>();
         fixture.disk().setHook((operation, path) -> {
             if (operation == SimulatedDisk.Operation.FORCE_DIRECTORY) {
@@ -53,7 +53,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void whatWasWrittenAfterTheCheckpointIsCutOff() throws Exception {
+    void dataAfterTheCheckpointIsTruncated() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
         fixture.append(5);
         LogFixture found = fixture.recovered(checkpoint);
@@ -73,7 +73,7 @@ class SegmentRecoveryTest {
 
     /** If the deleted files reappeared, a later checkpoint would mistake them for segments of the log. */
     @Test
-    void deletedSegmentsDoNotComeBackAfterAPowerCut() throws Exception {
+    void deletedSegmentsDoNotReappearAfterPowerFailure() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
         fixture.append(60).forced();
         SimulatedDisk after = fixture.recovered(checkpoint).disk().afterPowerCut(Survival.NOTHING, new Random(1));
@@ -81,7 +81,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void tornRestBehindTheCheckpointIsCutOffWhateverItIs() throws Exception {
+    void tornTailOfAnyLengthIsTruncated() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
         byte[] sound = fixture.disk().content(segment(16));
         fixture.append(3);
@@ -95,7 +95,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void fileShorterThanTheCheckpointIsRefusedAtAnyLength() throws IOException {
+    void openFailsIfTheActiveSegmentIsShorterThanCheckpointed() throws IOException {
         LogState checkpoint = fixture.append(20).forced();
         byte[] sound = fixture.disk().content(segment(16));
         for (int length = 0; length < sound.length; length++) {
@@ -107,7 +107,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void missingActiveFileIsRefused() throws IOException {
+    void openFailsIfTheActiveSegmentIsMissing() throws IOException {
         LogState checkpoint = fixture.append(20).forced();
         fixture.disk().delete(segment(16));
         assertThat(catchThrowableOfType(CorruptFileException.class, () -> fixture.reopened(checkpoint)))
@@ -115,7 +115,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void missingOldestSegmentIsRefusedUnlessTheReplayMovesTheStartBehindIt() throws IOException {
+    void missingOldestSegmentFailsRecoveryUnlessTheLogStartIsPastIt() throws IOException {
         LogState checkpoint = fixture.append(40).forced();
         fixture.disk().delete(segment(0));
         LogFixture found = fixture.reopened(checkpoint);
@@ -127,7 +127,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void missingSegmentInTheMiddleIsFoundByWhoReadsIt() throws Exception {
+    void readDetectsAMissingMiddleSegment() throws Exception {
         LogState checkpoint = fixture.append(60).forced();
         fixture.disk().delete(segment(16));
         LogFixture found = fixture.reopened(checkpoint);
@@ -152,7 +152,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void checkpointIsThereAfterAPowerCutAtAnyLaterOperation() throws Exception {
+    void checkpointedRecordsSurvivePowerFailureAtAnyLaterPoint() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
         Random random = new Random(7);
         AtomicInteger cuts = new AtomicInteger();
@@ -175,14 +175,14 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void segmentAndItsNameAreForcedByTheLogsForce() throws Exception {
+    void fsyncedSegmentsSurvivePowerFailure() throws Exception {
         LogState checkpoint = fixture.append(40).forced();
         LogFixture found = LogFixture.open(fixture.disk().afterPowerCut(Survival.NOTHING, new Random(1)), checkpoint);
         assertThat(found.payloads()).isEqualTo(expected(0, 40));
     }
 
     @Test
-    void failedForceIsRememberedAndNotTriedAgain() throws IOException {
+    void failedFsyncIsPermanentAndNotRetried() throws IOException {
         fixture.append(20);
         AtomicInteger forces = new AtomicInteger();
         fixture.disk().setHook((operation, path) -> {
@@ -196,11 +196,11 @@ class SegmentRecoveryTest {
         assertThat(catchThrowableOfType(IOException.class, () -> fixture.log().force()))
                 .hasMessageContaining("an earlier fsync failed")
                 .hasRootCauseMessage("Input/output error");
-        assertThat(forces).as("forces, the failed one included").hasValue(1);
+        assertThat(forces).as("fsyncs, including the failed one").hasValue(1);
     }
 
     @Test
-    void filesOfOthersInTheDirectoryAreLeftAlone() throws Exception {
+    void unrelatedFilesInTheDirectoryAreIgnored() throws Exception {
         LogState checkpoint = fixture.append(20).forced();
         fixture.disk().create(DIRECTORY.resolve("notes.txt")).close();
         assertThat(fixture.reopened(checkpoint).payloads()).isEqualTo(expected(0, 20));
@@ -208,7 +208,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void timesGoOnFromTheCheckpoint() throws IOException {
+    void latestAppendTimeIsRestoredFromTheCheckpoint() throws IOException {
         LogState checkpoint = fixture.append(20).forced();
         LogFixture found = fixture.reopened(checkpoint);
         assertThat(found.log().maxTimeMillis()).isEqualTo(TIME + 19);

@@ -69,7 +69,7 @@ class SegmentRewriteTest {
     }
 
     @Test
-    void everyOffsetAndTimeIsFoundInTheNewFileAndAfterARestart() throws Exception {
+    void lookupsByOffsetAndTimeWorkAfterRewriteAndRestart() throws Exception {
         int before = fixture.disk().content(fixture.files(".log").get(0)).length;
         rewriteOldest(fixture.log());
         assertThat(fixture.disk().content(fixture.files(".log").get(0)).length).isGreaterThan(before);
@@ -87,7 +87,7 @@ class SegmentRewriteTest {
 
     /** After the rewrite, the cursor's cached file position is stale, because it refers to the old file. */
     @Test
-    void readerGoesOnWhereItWas() throws Exception {
+    void readerContinuesAtItsOffsetAfterARewrite() throws Exception {
         for (int offset = 1; offset < 14; offset++) {
             LogFixture each = LogFixture.create().append(RECORDS);
             each.log().checkpointed(each.forced());
@@ -107,9 +107,12 @@ class SegmentRewriteTest {
         }
     }
 
-    /** Reads at each disk operation, both with a new cursor and with one that has a cached position. */
+    /**
+     * Reads the log before each disk operation of the rewrite, both with a new cursor and with a cursor that has a
+     * cached file position.
+     */
     @Test
-    void readersFindEverythingWhileTheFileIsExchanged() throws Exception {
+    void allRecordsStayReadableDuringARewrite() throws Exception {
         int[] reads = new int[1];
         LogCursor placed = new LogCursor(0);
         LogSlice first = fixture.log().read(placed, 128);
@@ -139,7 +142,7 @@ class SegmentRewriteTest {
     }
 
     @Test
-    void powerCutAtAnyMomentLeavesOneFileOrTheOther() throws Exception {
+    void powerFailureLeavesEitherTheOldOrTheNewFile() throws Exception {
         Random random = new Random(7);
         int[] cuts = new int[1];
         for (Survival survival : Survival.values()) {
@@ -162,7 +165,7 @@ class SegmentRewriteTest {
     }
 
     @Test
-    void damagedSegmentStaysAsItIs() throws IOException {
+    void corruptSegmentIsLeftUnchanged() throws IOException {
         byte[] content = fixture.disk().content(fixture.files(".log").get(0)).clone();
         content[500] ^= 1;
         fixture.disk().setContent(fixture.files(".log").get(0), content);
@@ -173,7 +176,7 @@ class SegmentRewriteTest {
     }
 
     @Test
-    void segmentThatWasGivenUpMeanwhileDoesNotComeBack() throws Exception {
+    void rewriteDoesNotRestoreASegmentDeletedByRetention() throws Exception {
         Optional<SegmentRewrite> begun = SegmentRewrite.ofOldestPlain(fixture.log(), SegmentRewriteTest::longer);
         try (SegmentRewrite rewrite = begun.orElseThrow()) {
             assertThat(rewrite.advance(10_000)).isFalse();
@@ -189,7 +192,7 @@ class SegmentRewriteTest {
     }
 
     @Test
-    void onlyWhatACheckpointKnowsAsCompleteIsRewritten() throws IOException {
+    void segmentsAreNotRewrittenBeforeTheyAreCheckpointed() throws IOException {
         LogFixture unknown = LogFixture.create().append(RECORDS);
         assertThat(SegmentRewrite.ofOldestPlain(unknown.log(), SegmentRewriteTest::longer))
                 .isEmpty();

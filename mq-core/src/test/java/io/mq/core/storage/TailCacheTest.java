@@ -39,7 +39,7 @@ class TailCacheTest {
     }
 
     @Test
-    void newestBatchesAreReadWithoutTheFile() throws Exception {
+    void newestBatchesAreReadWithoutDiskAccess() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(50);
         forbidReads();
         assertThat(fixture.payloadsFrom(40, 1)).isEqualTo(expected(40, 50));
@@ -47,7 +47,7 @@ class TailCacheTest {
     }
 
     @Test
-    void batchDoesNotKeepTheLargerBufferThatItCameIn() throws Exception {
+    void cachedBatchDoesNotRetainItsLargerSourceBuffer() throws Exception {
         LogFixture fixture = open(TEN_BATCHES);
         ByteBuffer batch = RecordBatch.of(List.of(Records.record("small"))).bytes();
         ByteBuffer block = ByteBuffer.allocate(1 << 20).put(batch).flip();
@@ -59,7 +59,7 @@ class TailCacheTest {
     }
 
     @Test
-    void oldestBatchesGoFirst() throws Exception {
+    void oldestBatchesAreEvictedFirst() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(50);
         assertThat(readTail(fixture, 39, 1000).isEmpty()).isTrue();
         assertThat(readTail(fixture, 40, 1000).isEmpty()).isFalse();
@@ -69,13 +69,13 @@ class TailCacheTest {
     }
 
     @Test
-    void budgetOfZeroKeepsNothing() throws Exception {
+    void zeroBudgetDisablesTheCache() throws Exception {
         LogFixture fixture = open(0).append(50);
         assertThat(readTail(fixture, 49, 1000).isEmpty()).isTrue();
     }
 
     @Test
-    void nothingIsThereBeforeTheFlush() throws Exception {
+    void batchIsNotCachedUntilFlushed() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(3);
         fixture.append(LogFixture.TIME, "unseen");
         fixture.log().forceIntoSegment(1);
@@ -84,7 +84,7 @@ class TailCacheTest {
     }
 
     @Test
-    void batchThatWouldTakeMuchOfTheBudgetIsReadFromTheFile() throws Exception {
+    void largeBatchIsNotCached() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(3);
         fixture.append(LogFixture.TIME, "x".repeat(TEN_BATCHES / 8));
         fixture.append(LogFixture.TIME, "small");
@@ -96,7 +96,7 @@ class TailCacheTest {
     }
 
     @Test
-    void offsetsThatAreGivenUpOrNotThereYetAreNotInMemory() throws Exception {
+    void offsetsOutsideTheLogAreNotServedFromTheCache() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(5);
         fixture.log().advanceStart(3);
         assertThat(readTail(fixture, 2, 1000).isEmpty()).isTrue();
@@ -106,7 +106,7 @@ class TailCacheTest {
     }
 
     @Test
-    void batchThatWentBadInMemoryIsReadFromTheFile() throws Exception {
+    void corruptCachedBatchIsReadFromTheFile() throws Exception {
         LogFixture fixture = open(TEN_BATCHES).append(5);
         ByteBuffer bytes = readTail(fixture, 4, 1).batches().get(0).bytes();
         bytes.put(100, (byte) ~bytes.get(100));
@@ -115,7 +115,7 @@ class TailCacheTest {
     }
 
     @Test
-    void slicesAreThoseOfTheFile() {
+    void cachedReadsMatchFileReads() {
         AtomicInteger compared = new AtomicInteger();
         Seeds.forEach(20, random -> {
             SimulatedDisk other = new SimulatedDisk();
