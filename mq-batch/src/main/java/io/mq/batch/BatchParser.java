@@ -30,8 +30,8 @@ public final class BatchParser {
     private final ProtoInput in;
 
     /**
-     * The values of the numeric fields, indexed by field number. Fields that the server sets are not copied to the
-     * batch.
+     * The parsed values of the numeric header fields, indexed by protobuf field number. The server assigns some fields
+     * itself, such as the base offset, so the parsed values of those fields are ignored.
      */
     private final long[] numbers = new long[FIELDS];
 

@@ -20,7 +20,10 @@ public enum Compression {
     /** Zstandard, which usually produces smaller batches than {@code LZ4}. */
     ZSTD(2);
 
-    /** The library's default level. It is as fast as the higher LZ4 levels, and its output is much smaller. */
+    /**
+     * The default compression level of the Zstandard library. This level is as fast as LZ4's higher levels, and
+     * produces much smaller output.
+     */
     private static final int ZSTD_LEVEL = 3;
 
     private final int number;

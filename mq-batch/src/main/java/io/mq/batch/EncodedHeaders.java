@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 public final class EncodedHeaders extends AbstractList<Header> implements RandomAccess {
 
     /**
-     * The index has one row per header, with these columns. {@code ENTRY} is the position of the length prefix of the
-     * header's map entry.
+     * The array {@code index} is a flattened table that locates the headers in {@code bytes}. It has one row per
+     * header, and the following constants are its column numbers. Each header is encoded as a protobuf map entry, and
+     * column {@code ENTRY} holds the position of that entry's length prefix.
      */
     static final int ENTRY = 0;
 

@@ -6,24 +6,24 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * A list view of the encoded records in a decompressed batch. It keeps no object per record, because a batch may have
- * four million records. An index holds the position of every record. If the records are small, the index holds only
- * every n-th position, where n is a power of two.
+ * A list view of the encoded records in a decompressed batch. A batch may have four million records, so the list keeps
+ * only an index of record positions instead of an object per record. If the records are small, the index is sparse: it
+ * has an entry for every n-th record, where n is a power of two.
  *
  * <p>Thread-safe.
  */
 final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAccess {
 
     /**
-     * The index has at most one entry per this many bytes of records. The index is therefore at most a sixteenth of the
-     * size of the records, and a lookup skips fewer than 32 records.
+     * Limits the index to one 4-byte entry per 64 bytes of record data, which is a sixteenth of the data's size. To
+     * reach a record that has no entry, a lookup scans forward over fewer than 32 records.
      */
     private static final int BYTES_PER_INDEX_ENTRY = 64;
 
     private final ByteBuffer region;
     private final int count;
 
-    /** The index contains every record whose number is a multiple of {@code 1 << shift}. */
+    /** Sets how sparse the index is. For example, with a shift of 2, only records 0, 4, 8, … are indexed. */
     private final int shift;
 
     private final int[] positions;

@@ -32,9 +32,9 @@ public final class EncryptedBatch {
     private static final int BOX_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
 
     /**
-     * The position in a batch at which the bytes to encrypt start. This is normally the length field before the
-     * records. During encryption the producer's checksum overwrites that field, so that the checksum and the records
-     * are contiguous.
+     * The position in an unencrypted batch at which the cipher's input starts, four bytes before the records. The
+     * cipher needs the producer's checksum and the records in one contiguous range. So {@code encrypt} temporarily
+     * writes the checksum into these four bytes, which normally hold the length of the records.
      */
     private static final int CONTENT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
 

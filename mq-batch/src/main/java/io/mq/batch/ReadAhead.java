@@ -13,7 +13,8 @@ import java.io.InputStream;
 final class ReadAhead {
 
     /**
-     * Large enough for a whole request with one small message, or for the fields before the records in a large request.
+     * The maximum buffer size. It fits a whole publish request with one small message. For a large request, it fits the
+     * fields that precede the records.
      */
     private static final int BYTES_MAX = 256;
 

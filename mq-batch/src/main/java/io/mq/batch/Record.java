@@ -15,15 +15,18 @@ import java.util.stream.Stream;
  * @param payload the message body
  * @param headers the headers, in the order in which the producer added them
  */
-@SuppressWarnings("JavaLangClash") // The class name is part of the released client API, so it cannot change.
+@SuppressWarnings("JavaLangClash") // The name clashes with java.lang.Record, but is released API.
 public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
 
-    /** The estimated heap size of one decoded header: its objects in this record plus its objects in a response. */
+    /**
+     * The estimated heap overhead of one decoded header. The estimate covers two sets of objects: those in this record,
+     * and those in the response that delivers the record.
+     */
     private static final int HEADER_HEAP_BYTES = 128;
 
     /**
-     * The number of headers per message whose heap overhead is not counted. The limits on the number of messages
-     * already leave enough memory for that many headers.
+     * Memory accounting ignores the heap overhead of a message's first 16 headers. The server also limits the number of
+     * messages in memory, and those limits already allow for 16 headers per message.
      */
     private static final int HEADERS_USUAL = 16;
 

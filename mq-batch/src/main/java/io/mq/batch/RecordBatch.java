@@ -179,8 +179,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Returns the batch size according to each of the two length fields in the header, smaller size first. The sizes
-     * differ only if the header is corrupt.
+     * Returns the batch's size twice, computed once from each of the header's two length fields. The smaller value
+     * comes first. The values differ only if the header is corrupt.
      */
     public static int[] statedSizes(ByteBuffer header) {
         int byFrame = frameSize(header, 0);

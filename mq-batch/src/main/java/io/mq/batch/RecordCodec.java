@@ -39,8 +39,9 @@ public final class RecordCodec {
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
     /**
-     * The maximum number of headers that {@link #decodeCompactly} decodes in advance instead of on each access.
-     * Decoding in advance is faster if the headers are read twice. This many decoded headers take about 128 KiB.
+     * If a record has at most this many headers, {@link #decodeCompactly} decodes them all at once, which takes up to
+     * about 128 KiB. A record with more headers has them decoded on each access, which saves memory but is slower if
+     * they are read twice.
      */
     private static final int EAGER_HEADERS_MAX = 1024;
 
@@ -190,8 +191,8 @@ public final class RecordCodec {
                 return payload;
             }
         }
-        // The payload is not the only field. Decode the whole record, because a later payload field would override the
-        // first.
+        // The fast path above applies only if the payload is the record's only field. Otherwise decode the whole
+        // record, because protobuf allows the payload field to occur several times and the last occurrence wins.
         return decodeCompactly(source).payload();
     }
 
@@ -220,7 +221,8 @@ public final class RecordCodec {
      * The last headers are kept because the time to live and the dead-letter headers are appended at the end.
      */
     public static ByteBuffer withBoundedHeaders(ByteBuffer source) {
-        // A header takes at least two bytes, so a small record cannot exceed the limit.
+        // Skip counting the headers if the record is too small to exceed the limit. Each header takes at least two
+        // bytes.
         int headers =
                 source.remaining() > 2 * DECODED_HEADERS_MAX && isRecord(source) ? walk(source.duplicate(), false) : 0;
         if (headers <= DECODED_HEADERS_MAX) {

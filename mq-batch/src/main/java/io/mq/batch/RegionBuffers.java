@@ -9,8 +9,8 @@ package io.mq.batch;
 public final class RegionBuffers {
 
     /**
-     * The size of the largest buffer that is reused. Only a batch with a single large message needs a larger buffer,
-     * and that case does not justify keeping the memory.
+     * Buffers above this size are not kept for reuse. They are needed only for a batch with a single large message,
+     * which does not justify holding the memory permanently.
      */
     static final int KEPT_BYTES_MAX = 1 << 20;
 

@@ -18,7 +18,7 @@ class BatchBuilderTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void recordsComeBackFromEveryCodec(Compression compression) {
+    void recordsRoundTripWithEveryCodec(Compression compression) {
         Seeds.forEach(200, random -> {
             BatchBuilder builder = new BatchBuilder(compression);
             List<Record> records = new ArrayList<>();
@@ -42,7 +42,7 @@ class BatchBuilderTest {
     }
 
     @Test
-    void builderStartsAnewAfterEachBatch() {
+    void buildResetsTheBuilder() {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.add(Records.record("x".repeat(10_000)));
         builder.build();
@@ -57,7 +57,7 @@ class BatchBuilderTest {
     @EnumSource(
             value = Compression.class,
             names = {"LZ4", "ZSTD"})
-    void likeRecordsTakeLessSpaceCompressed(Compression compression) {
+    void repetitiveRecordsCompressWell(Compression compression) {
         BatchBuilder builder = new BatchBuilder(compression);
         for (int i = 0; i < 1000; i++) {
             builder.add(Records.record("the same text again and again"));
@@ -70,7 +70,7 @@ class BatchBuilderTest {
     @EnumSource(
             value = Compression.class,
             names = {"LZ4", "ZSTD"})
-    void regionThatGivesMoreThanDeclaredIsRefusedWithoutMoreMemory(Compression compression) {
+    void rejectsDecompressedSizeAboveDeclaredSize(Compression compression) {
         BatchBuilder builder = new BatchBuilder(compression);
         builder.add(Records.record("0".repeat(10 * MIB)));
         RecordBatch bomb = withUncompressedSize(builder.build(), 1000);
@@ -84,7 +84,7 @@ class BatchBuilderTest {
     @EnumSource(
             value = Compression.class,
             names = {"LZ4", "ZSTD"})
-    void regionThatGivesLessThanDeclaredIsRefused(Compression compression) {
+    void rejectsDecompressedSizeBelowDeclaredSize(Compression compression) {
         BatchBuilder builder = new BatchBuilder(compression);
         builder.add(Records.record("abc"));
         RecordBatch batch = withUncompressedSize(builder.build(), 1000);
@@ -106,7 +106,7 @@ class BatchBuilderTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void damageAnywhereInTheRegionIsRefusedOrGivesRecords(Compression compression) {
+    void corruptRecordsDecodeOrThrowInvalidBatchException(Compression compression) {
         Seeds.forEach(300, random -> {
             BatchBuilder builder = new BatchBuilder(compression);
             for (int i = 0; i < 20; i++) {

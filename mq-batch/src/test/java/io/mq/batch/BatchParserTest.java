@@ -18,14 +18,14 @@ class BatchParserTest {
     private final RecordBatch batch = RecordBatch.of(List.of(Records.record("key", "abc"), Records.record("de")));
 
     @Test
-    void batchInTheStoredLayoutComesBackAsItIs() throws IOException {
+    void batchInStoredLayoutIsParsedUnchanged() throws IOException {
         batch.stampProducer(1234567890123L, 7, 99);
         RecordBatch parsed = parse(message(batch));
         assertThat(parsed.bytes()).isEqualTo(batch.bytes());
     }
 
     @Test
-    void fieldsInAnyOrderAndUnknownOnesGiveTheSame() throws IOException {
+    void acceptsReorderedAndUnknownFields() throws IOException {
         byte[] stored = message(batch);
         ByteArrayOutputStream other = new ByteArrayOutputStream();
         // The records (field 15) come first, with a one-byte length.
@@ -48,7 +48,7 @@ class BatchParserTest {
     }
 
     @Test
-    void builderDeclaresNoTtlForEachBatchWithoutOne() throws IOException {
+    void batchDeclaresNoTtlOnlyIfNoRecordHasTtl() throws IOException {
         BatchBuilder builder = new BatchBuilder(Compression.LZ4);
         builder.add(Records.record("key", "brief", new Record.Header(Record.TTL_HEADER, "1")));
         builder.add(Records.record("lasting"));
@@ -65,7 +65,7 @@ class BatchParserTest {
     }
 
     @Test
-    void lengthPastTheEndIsRefusedBeforeMemoryIsTaken() {
+    void rejectsOversizedLengthBeforeAllocating() {
         assertThatThrownBy(() -> parse(bytes(0x7A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07)))
                 .isInstanceOf(InvalidBatchException.class)
                 .hasMessageContaining("2147483647");
@@ -74,13 +74,13 @@ class BatchParserTest {
     }
 
     @Test
-    void streamThatEndsEarlyIsNoticed() {
+    void truncatedStreamThrowsEofException() {
         assertThatThrownBy(() -> BatchParser.parse(new ProtoInput(new ByteArrayInputStream(bytes(0x7A, 5, 1, 2)), 20)))
                 .isInstanceOf(EOFException.class);
     }
 
     @Test
-    void arbitraryBytesAreRefusedOrGiveABatch() {
+    void randomBytesParseOrThrowInvalidBatchException() {
         Seeds.forEach(5000, random -> {
             byte[] noise = Records.noise(random, 100).array();
             try {

@@ -17,21 +17,21 @@ class BatchValidationTest {
     private final RecordBatch batch = RecordBatch.of(List.of(Records.record("abc"), Records.record("de")));
 
     @Test
-    void countThatIsNotTheRecordsIsRefused() {
+    void rejectsWrongRecordCount() {
         for (int count : new int[] {0, 1, 3, -1, Integer.MAX_VALUE}) {
             assertRefused(with(count, Compression.NONE, batch.uncompressedSize()), "count");
         }
     }
 
     @Test
-    void sizeThatIsNotTheRegionIsRefused() {
+    void rejectsWrongUncompressedSize() {
         for (int size : new int[] {0, 1, batch.uncompressedSize() + 1, -1, Integer.MAX_VALUE}) {
             assertRefused(with(2, Compression.NONE, size), "uncompressed_size");
         }
     }
 
     @Test
-    void otherBytesUnderTheChecksumAreRefused() {
+    void rejectsChangeToChecksummedBytes() {
         for (int at : new int[] {39, 44, 49, 73, RecordBatch.HEADER_BYTES, batch.sizeInBytes() - 1}) {
             ByteBuffer bytes = copy();
             bytes.put(at, (byte) (bytes.get(at) ^ 1));
@@ -50,14 +50,14 @@ class BatchValidationTest {
     }
 
     @Test
-    void otherMagicIsRefused() {
+    void rejectsWrongMagicNumber() {
         ByteBuffer bytes = copy();
         bytes.putInt(11, 0x02424D51);
         assertRefused(RecordBatch.wrap(bytes), "magic");
     }
 
     @Test
-    void recordAboveTheBoundIsRefused() {
+    void rejectsRecordAboveSizeLimit() {
         assertThatThrownBy(() -> batch.requireValid(4, MIB))
                 .isInstanceOf(InvalidBatchException.class)
                 .hasMessageContaining("record 0 has 5 bytes, at most 4");
@@ -70,7 +70,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void recordPastTheEndIsRefused() {
+    void rejectsRecordLengthPastEndOfBatch() {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES + 1] = 100;
         assertRefused(
@@ -79,7 +79,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void fieldThatIsNoRecordIsRefused() {
+    void rejectsWrongRecordTag() {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES] = 0x12;
         assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "tag");
@@ -90,7 +90,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void recordWithMoreHeadersThanCanBeDecodedIsRefused() {
+    void rejectsRecordWithTooManyHeaders() {
         Record record = new Record(
                 Optional.empty(),
                 Records.bytes(""),

@@ -56,13 +56,13 @@ class CompressedBatchValidationTest {
 
     @ParameterizedTest
     @MethodSource("damages")
-    void damageIsFoundOnDecompression(CompressedDamage damage, Compression codec) {
+    void corruptionIsDetectedOnDecompression(CompressedDamage damage, Compression codec) {
         assertRefusedOnlyWhenDecompressed(damage.batch(codec), damage.text(codec));
     }
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void regionCutAnywhereIsRefused(Compression codec) {
+    void rejectsCompressedDataTruncatedAtAnyByte(Compression codec) {
         byte[] region = CompressedDamage.region("abc", "x".repeat(1000), "def");
         byte[] valid = CompressedDamage.compress(codec, region);
         for (int length = 0; length < valid.length; length++) {
@@ -73,7 +73,7 @@ class CompressedBatchValidationTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void recordAboveTheBoundIsRefused(Compression codec) {
+    void rejectsRecordAboveSizeLimit(Compression codec) {
         byte[] region = CompressedDamage.region("a", "x".repeat(98), "x".repeat(99));
         RecordBatch batch = CompressedDamage.batch(codec, CompressedDamage.compress(codec, region), 3, region.length);
         batch.requireValidDecompressed(101, buffers);
@@ -82,7 +82,7 @@ class CompressedBatchValidationTest {
                 .hasMessageContaining("record 2 has 101 bytes, at most 100 are allowed");
     }
 
-    /** The library would decompress both frames, but a consumer in another language may stop after the first. */
+    /** The Java ZSTD library decompresses both frames, but libraries for other languages may stop after the first. */
     @Test
     void secondZstdFrameIsRefused() {
         byte[] first = CompressedDamage.region("abc");
@@ -98,7 +98,7 @@ class CompressedBatchValidationTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void nothingIsWrittenBeyondWhatTheBatchDeclares(Compression codec) {
+    void decompressionNeverWritesPastDeclaredSize(Compression codec) {
         byte[] bomb = CompressedDamage.compress(codec, CompressedDamage.region("0".repeat(MIB)));
         byte[] target = new byte[2 * MIB];
         Arrays.fill(target, (byte) 7);
@@ -108,11 +108,11 @@ class CompressedBatchValidationTest {
     }
 
     /**
-     * An LZ4 match with offset 0 copies the output onto itself. Unless the library prevents that, the result contains
-     * bytes that an earlier batch left in the buffer.
+     * An LZ4 match with offset 0 copies the output buffer onto itself. The buffers are reused, so such a match could
+     * expose data from an earlier batch. This test checks that the LZ4 library prevents that.
      */
     @Test
-    void whatAnotherBatchHasLeftBehindHasNoSay() {
+    void reusedBufferDoesNotLeakIntoDecompressedData() {
         for (int length = 4; length < 19; length++) {
             // The block has two literals, a match of this length with offset 0, and five literals.
             byte[] block = {(byte) (0x20 | length - 4), 'a', 'b', 0, 0, 0x50, 'v', 'w', 'x', 'y', 'z'};

@@ -105,7 +105,10 @@ public enum CompressedDamage {
         }
     };
 
-    /** The size of the first record: its tag and length, its payload's tag and length, and three payload bytes. */
+    /**
+     * The position of the second record. The first record takes 7 bytes: a tag and a length for the record, a tag and a
+     * length for its payload, and 3 payload bytes.
+     */
     private static final int SECOND_RECORD_AT = 7;
 
     private final String text;

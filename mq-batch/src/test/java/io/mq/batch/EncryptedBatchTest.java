@@ -17,7 +17,10 @@ class EncryptedBatchTest {
     private static final int PARTITION = 2;
     private static final long KEY = -5;
 
-    /** A fake cipher that adds one to each byte and records the context. The real cipher has its own tests. */
+    /**
+     * A fake cipher that adds one to each byte. It appends a hash of the authenticated data ({@code context}), so that
+     * decryption detects changes to that data. The real cipher has its own tests.
+     */
     private static final BatchCipher SHIFT = new BatchCipher() {
         @Override
         public void encrypt(byte[] context, byte[] source, int from, int length, byte[] target, int at) {
@@ -50,7 +53,7 @@ class EncryptedBatchTest {
     }
 
     @Test
-    void opensToTheSameBytesWithTheOffsetsOfItsPlace() {
+    void decryptionRestoresOriginalBatchWithAssignedOffset() {
         Seeds.forEach(100, random -> {
             RecordBatch batch = any(random.nextInt(3), List.of(Records.any(random), Records.any(random)));
             batch.stampProducer(random.nextLong(), random.nextInt(), random.nextInt());
@@ -80,7 +83,7 @@ class EncryptedBatchTest {
     }
 
     @Test
-    void nothingThatItsProducerSaidCanBeChangedNorTheBatchMoved() throws GeneralSecurityException {
+    void decryptionFailsIfHeaderTopicOrPartitionChanged() throws GeneralSecurityException {
         RecordBatch encrypted =
                 EncryptedBatch.encrypt(RecordBatch.of(List.of(Records.record("x"))), TOPIC, PARTITION, KEY, SHIFT);
         assertThat(opened(encrypted, TOPIC, PARTITION).records()).hasSize(1);
@@ -102,7 +105,7 @@ class EncryptedBatchTest {
     }
 
     @Test
-    void isNeitherReadBeforeItIsOpenedNorTakenFromAProducer() {
+    void encryptedBatchCannotBeReadDirectlyOrPublished() {
         RecordBatch encrypted =
                 EncryptedBatch.encrypt(RecordBatch.of(List.of(Records.record("x"))), TOPIC, PARTITION, KEY, SHIFT);
         assertThatIllegalStateException().isThrownBy(encrypted::records);

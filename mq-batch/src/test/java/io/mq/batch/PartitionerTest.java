@@ -27,13 +27,13 @@ class PartitionerTest {
         "lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8, -58897971",
         "abc, 479470107"
     })
-    void hashIsThatOfKafka(String key, int expected) {
+    void hashMatchesKafka(String key, int expected) {
         assertThat(Partitioner.murmur2(key(key).orElseThrow())).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"21, 10", "foobar, 10", "a-little-bit-long-string, 7", "abc, 1000"})
-    void keyGoesWhereKafkaWouldSendIt(String key, int partitions) {
+    void keyMapsToSamePartitionAsInKafka(String key, int partitions) {
         int hash = Partitioner.murmur2(key(key).orElseThrow());
         assertThat(new Partitioner().choose(key(key), partitions)).isEqualTo((hash & 0x7fffffff) % partitions);
     }
@@ -56,7 +56,7 @@ class PartitionerTest {
     }
 
     @Test
-    void emptyKeyIsAKeyAndAlwaysChoosesTheSamePartition() {
+    void emptyKeyAlwaysMapsToSamePartition() {
         Partitioner partitioner = new Partitioner();
         int first = partitioner.choose(key(""), 13);
         for (int i = 0; i < 20; i++) {
@@ -65,7 +65,7 @@ class PartitionerTest {
     }
 
     @Test
-    void messagesWithoutKeyTakeTurns() {
+    void keylessMessagesAreDistributedRoundRobin() {
         Partitioner partitioner = new Partitioner();
         List<Integer> chosen = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -75,7 +75,7 @@ class PartitionerTest {
     }
 
     @Test
-    void everyPartitionOfManyGetsSomeKeys() {
+    void keysAreSpreadOverAllPartitions() {
         Partitioner partitioner = new Partitioner();
         int[] hits = new int[16];
         for (int i = 0; i < 1600; i++) {

@@ -13,7 +13,7 @@ class ReadAheadTest {
     private static final int BEHIND = 300;
 
     @Test
-    void anyMixOfReadsGivesTheMessageAndLeavesWhatFollowsIt() {
+    void randomReadsAndSkipsNeverConsumePastTheMessage() {
         Seeds.forEach(500, ReadAheadTest::readAtRandom);
     }
 

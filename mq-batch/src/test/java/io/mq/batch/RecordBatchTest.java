@@ -21,7 +21,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void recordsComeBackInTheirOrder() {
+    void recordsRoundTripInOrder() {
         RecordBatch batch =
                 Records.stamped(40, TIME, Records.record("a", "1"), Records.record(""), Records.record("c"));
         RecordBatch found = RecordBatch.wrap(copy(batch));
@@ -30,7 +30,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void headerSaysPlaceTimeAndCount() {
+    void headerHoldsOffsetTimeEpochAndCount() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("a"), Records.record("b")));
         batch.stampAppendTime(TIME);
         batch.stamp(Long.MAX_VALUE - 10, 7);
@@ -44,7 +44,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void anyRecordsComeBack() {
+    void randomRecordsRoundTrip() {
         Seeds.forEach(500, random -> {
             List<Record> records = new ArrayList<>();
             for (int i = 1 + random.nextInt(5); i > 0; i--) {
@@ -63,7 +63,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void frameIsTheOneOfARepeatedProtobufField() {
+    void batchIsFramedAsRepeatedProtobufField() {
         ByteBuffer bytes = copy(Records.stamped(0, TIME, Records.record("x")));
         assertThat(bytes.get(0)).as("tag of field 1").isEqualTo((byte) 0x0A);
         assertThat(Varint.get(bytes.slice(1, 4))).isEqualTo(bytes.limit() - 5);
@@ -71,7 +71,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void producersChecksumDoesNotChangeWithPlaceAndTime() {
+    void recordsChecksumIsIndependentOfOffsetAndTime() {
         RecordBatch batch = Records.stamped(1, TIME, Records.record("x"));
         int before = copy(batch).order(ByteOrder.LITTLE_ENDIAN).getInt(73);
         batch.stampAppendTime(TIME + 1);
@@ -81,44 +81,44 @@ class RecordBatchTest {
     }
 
     @Test
-    void anyFlippedBitIsFound() {
+    void detectsAnyFlippedBit() {
         byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("key", "payload")).bytes());
         for (int bit = 0; bit < valid.length * 8; bit++) {
             byte[] damaged = valid.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
             assertThat(RecordBatch.wrap(ByteBuffer.wrap(damaged)).damage())
-                    .as("damage seen with bit %d of byte %d flipped", bit % 8, bit / 8)
+                    .as("corruption detected with bit %d of byte %d flipped", bit % 8, bit / 8)
                     .isPresent();
         }
     }
 
     @Test
-    void flippedBitInTheHeaderIsFoundByTheHeaderAlone() {
+    void headerCheckDetectsAnyFlippedHeaderBit() {
         byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("x".repeat(200))).bytes());
         for (int bit = 0; bit < RecordBatch.HEADER_BYTES * 8; bit++) {
             byte[] damaged = valid.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
             assertThat(RecordBatch.wrap(ByteBuffer.wrap(damaged)).headerDamage())
-                    .as("damage seen with bit %d of byte %d flipped", bit % 8, bit / 8)
+                    .as("corruption detected with bit %d of byte %d flipped", bit % 8, bit / 8)
                     .isPresent();
         }
     }
 
     @Test
-    void batchCutAtAnyByteIsFound() {
+    void detectsTruncationAtAnyByte() {
         byte[] valid = Records.content(
                 Records.stamped(5, TIME, Records.record("payload")).bytes());
         for (int length = 0; length < valid.length; length++) {
             assertThat(RecordBatch.wrap(ByteBuffer.wrap(valid, 0, length)).damage())
-                    .as("damage seen in the first %d bytes", length)
+                    .as("corruption detected in the first %d bytes", length)
                     .isPresent();
         }
     }
 
     @Test
-    void damageSaysWhatWasExpectedAndFound() {
+    void corruptionMessageHasExpectedAndActualValues() {
         ByteBuffer bytes = copy(Records.stamped(5, TIME, Records.record("payload")));
         bytes.put(bytes.limit() - 1, (byte) 'X');
         assertThat(RecordBatch.wrap(bytes).damage().orElseThrow())
@@ -128,7 +128,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void batchOfAnotherVersionIsRefusedThoughItsChecksumsAreRight() {
+    void rejectsUnknownFormatVersionDespiteValidChecksums() {
         RecordBatch batch = Records.stamped(5, TIME, Records.record("payload"));
         batch.bytes().put(14, (byte) 2);
         batch.stamp(5, 0);
@@ -136,7 +136,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void arbitraryBytesAreDamagedAndNothingElseHappens() {
+    void randomBytesAreReportedAsCorruptWithoutThrowing() {
         Seeds.forEach(5000, random -> {
             ByteBuffer noise = Records.noise(random, 300);
             assertThat(RecordBatch.wrap(noise).damage()).isPresent();
@@ -144,9 +144,9 @@ class RecordBatchTest {
         });
     }
 
-    /** The client computes both checksums, so they can match even if the records region is malformed. */
+    /** A producer can compute a valid checksum over malformed records, so decoding must cope with arbitrary bytes. */
     @Test
-    void arbitraryRegionGivesRecordsOrARefusal() {
+    void corruptRecordsDecodeOrThrowInvalidBatchException() {
         Seeds.forEach(5000, random -> {
             ByteBuffer bytes = copy(Records.stamped(0, TIME, Records.record("x".repeat(100))));
             for (int i = 1 + random.nextInt(8); i > 0; i--) {
@@ -162,7 +162,7 @@ class RecordBatchTest {
     }
 
     @Test
-    void frameOfFewerThanFiveBytesOrAnotherTagIsNone() {
+    void frameSizeIsMinusOneForShortInputOrWrongTag() {
         ByteBuffer bytes = copy(Records.stamped(0, TIME, Records.record("x")));
         assertThat(RecordBatch.frameSize(bytes.slice(0, 4), 0)).isEqualTo(-1);
         assertThat(RecordBatch.frameSize(bytes, bytes.limit())).isEqualTo(-1);

@@ -19,7 +19,7 @@ class RecordCodecTest {
     private static ByteBuffer encoded(Record record) {
         ByteBuffer bytes = ByteBuffer.allocate(RecordCodec.sizeOf(record));
         RecordCodec.encode(record, bytes);
-        assertThat(bytes.hasRemaining()).as("room left by sizeOf").isFalse();
+        assertThat(bytes.hasRemaining()).as("sizeOf overestimated the size").isFalse();
         return bytes.flip();
     }
 
@@ -36,7 +36,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void keyPayloadAndHeadersComeBack() {
+    void keyPayloadAndHeadersRoundTrip() {
         Record record =
                 Records.record("key", "payload", new Header("a", "1"), new Header("a", "2"), new Header("", ""));
         assertThat(roundTrip(record)).isEqualTo(record);
@@ -52,7 +52,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void manyHeadersStayEncodedAndReadAsDecodedOnes() {
+    void lazilyDecodedHeadersEqualTheOriginals() {
         Record record = withManyHeaders();
         Record compact = RecordCodec.decodeCompactly(encoded(record));
 
@@ -76,7 +76,7 @@ class RecordCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5, 12, 13, 20})
-    void byteThatIsNotUtf8IsFoundAnywhereInAValue(int fromEnd) {
+    void detectsInvalidUtf8AnywhereInHeaderValue(int fromEnd) {
         ByteBuffer bytes = encoded(new Record(Optional.empty(), bytes(), List.of(new Header("h", "v".repeat(20)))));
         bytes.put(bytes.limit() - fromEnd, (byte) 0xFF);
 
@@ -84,7 +84,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void encodedHeadersAreReplacedAndRemovedAsDecodedOnes() {
+    void encodedHeadersCanBeReplacedAndRemoved() {
         Record record = withManyHeaders();
         Record compact = RecordCodec.decodeCompactly(encoded(record));
         List<Header> more = List.of(new Header("ä3", "replaced"), new Header("new", "added"));
@@ -96,14 +96,14 @@ class RecordCodecTest {
     }
 
     @Test
-    void emptyKeyIsAnotherThanNone() {
+    void emptyKeyDiffersFromNoKey() {
         assertThat(roundTrip(Records.record("", "x")).key())
                 .hasValueSatisfying(key -> assertThat(key.remaining()).isZero());
         assertThat(roundTrip(Records.record("x")).key()).isEmpty();
     }
 
     @Test
-    void emptyPayloadComesBackEmpty() {
+    void emptyPayloadRoundTrips() {
         assertThat(roundTrip(Records.record("")).payload().remaining()).isZero();
     }
 
@@ -115,13 +115,13 @@ class RecordCodecTest {
 
     /** {@code protoc --decode} of these bytes with mq.proto gives payload "Hi", headers {"k": "v"}, key "K". */
     @Test
-    void bytesAreThoseOfTheProtobufMessage() {
+    void encodingMatchesProtobuf() {
         ByteBuffer expected = bytes(0x12, 2, 'H', 'i', 0x1A, 6, 0x0A, 1, 'k', 0x12, 1, 'v', 0x32, 1, 'K');
         assertThat(encoded(Records.record("K", "Hi", new Header("k", "v")))).isEqualTo(expected);
     }
 
     @Test
-    void anyRecordComesBackAsItsUtf8() {
+    void randomRecordsRoundTripWithUtf8Headers() {
         Seeds.forEach(2000, random -> {
             Record record = Records.any(random);
             Record found = roundTrip(record);
@@ -139,7 +139,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void headerSizeIsThatOfItsUtf8() {
+    void headerSizeCountsUtf8Bytes() {
         Seeds.forEach(2000, random -> {
             String name = Records.text(random, 10);
             String value = Records.text(random, 10);
@@ -157,7 +157,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void unknownFieldsOfEveryWireTypeArePassedOver() {
+    void skipsUnknownFieldsOfEveryWireType() {
         ByteBuffer withUnknown = ByteBuffer.allocate(100)
                 .put(bytes(0x40, 0x96, 0x01)) // field 8, varint
                 .put(bytes(0x49, 1, 2, 3, 4, 5, 6, 7, 8)) // field 9, 8 bytes
@@ -169,7 +169,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void lastOfARepeatedSingularFieldWins() {
+    void lastOccurrenceOfDuplicateFieldWins() {
         ByteBuffer twice = bytes(0x12, 1, 'a', 0x12, 1, 'b', 0x32, 1, 'x', 0x32, 1, 'y');
         assertThat(RecordCodec.decode(twice)).isEqualTo(Records.record("y", "b"));
     }
@@ -190,7 +190,7 @@ class RecordCodecTest {
                 "1A 03 0A 05 61", // a header's name past the header's end
                 "FF FF FF FF FF 0F" // a tag of more than 31 bits
             })
-    void bytesThatAreNoRecordAreRefused(String hex) {
+    void rejectsMalformedRecord(String hex) {
         ByteBuffer source = bytes(List.of(hex.split(" ")).stream()
                 .mapToInt(digits -> Integer.parseInt(digits, 16))
                 .toArray());
@@ -200,7 +200,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void payloadAloneIsThatOfTheRecord() {
+    void payloadFastPathMatchesFullDecode() {
         Seeds.forEach(2000, random -> {
             ByteBuffer bytes = encoded(Records.any(random));
             assertThat(RecordCodec.payload(bytes))
@@ -213,12 +213,12 @@ class RecordCodecTest {
     }
 
     @Test
-    void arbitraryBytesGiveARecordOrARefusal() {
+    void randomBytesDecodeOrThrowInvalidBatchException() {
         Seeds.forEach(5000, random -> decodeOrRefuse(Records.noise(random, 64)));
     }
 
     @Test
-    void damagedRecordGivesARecordOrARefusal() {
+    void corruptRecordDecodesOrThrowsInvalidBatchException() {
         Seeds.forEach(5000, random -> {
             ByteBuffer bytes = encoded(Records.any(random));
             damage(bytes, random);
@@ -236,7 +236,7 @@ class RecordCodecTest {
         try {
             Record record = RecordCodec.decode(bytes);
             assertThat(record.sizeInBytes())
-                    .as("bytes made of %d", bytes.limit())
+                    .as("size decoded from %d bytes", bytes.limit())
                     .isLessThanOrEqualTo(3 * bytes.limit());
         } catch (InvalidBatchException e) {
             assertThat(e).hasMessageContaining("mq.Record");

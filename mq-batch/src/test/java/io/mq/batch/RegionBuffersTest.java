@@ -12,7 +12,7 @@ class RegionBuffersTest {
     private final RegionBuffers buffers = new RegionBuffers();
 
     @Test
-    void bufferIsUsedAgainForWhatFitsIt() {
+    void bufferIsReusedIfLargeEnough() {
         byte[] first = buffers.get(1000);
         assertThat(buffers.get(10)).isSameAs(first);
         assertThat(buffers.get(1000)).isSameAs(first);
@@ -20,7 +20,7 @@ class RegionBuffersTest {
     }
 
     @Test
-    void largestIsNotKept() {
+    void oversizedBufferIsNotReused() {
         byte[] most = buffers.get(KEPT_BYTES_MAX);
         assertThat(most).hasSize(KEPT_BYTES_MAX);
         assertThat(buffers.get(KEPT_BYTES_MAX + 1)).hasSize(KEPT_BYTES_MAX + 1);
@@ -28,7 +28,7 @@ class RegionBuffersTest {
     }
 
     @Test
-    void bufferGrowsInAFewStepsHoweverSlowlyRegionsDo() {
+    void bufferGrowsExponentially() {
         int buffersMade = 0;
         byte[] last = null;
         for (int bytes = 1; bytes <= KEPT_BYTES_MAX; bytes++) {

@@ -20,7 +20,7 @@ class VarintTest {
     @ParameterizedTest
     @ValueSource(
             ints = {0, 1, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152, (1 << 28) - 1, 1 << 28, Integer.MAX_VALUE})
-    void whatIsPutIsGot(int value) {
+    void valuesRoundTrip(int value) {
         ByteBuffer buffer = ByteBuffer.allocate(5);
         Varint.put(buffer, value);
         assertThat(buffer.position()).isEqualTo(Varint.sizeOf(value));
@@ -29,13 +29,13 @@ class VarintTest {
     }
 
     @Test
-    void examplesOfTheProtobufPageAreRead() {
+    void decodesExamplesFromProtobufDocumentation() {
         assertThat(Varint.get(bytes(0x01))).isEqualTo(1);
         assertThat(Varint.get(bytes(0x96, 0x01))).isEqualTo(150);
     }
 
     @Test
-    void numberThatEndsEarlyIsRefused() {
+    void rejectsTruncatedVarint() {
         assertThat(Varint.get(bytes())).isEqualTo(-1);
         assertThat(Varint.get(bytes(0x80))).isEqualTo(-1);
         assertThat(Varint.get(bytes(0xFF, 0xFF, 0xFF, 0xFF))).isEqualTo(-1);
@@ -51,7 +51,7 @@ class VarintTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 127, 128, 16_384, 2_097_152, Varint.PADDED_LENGTH_MAX})
-    void paddedLengthIsReadBackAndIsAnOrdinaryVarintToo(int value) {
+    void paddedLengthRoundTripsAndIsValidVarint(int value) {
         ByteBuffer buffer = ByteBuffer.allocate(6);
         Varint.putPaddedLength(buffer, 1, value);
         assertThat(Varint.getPaddedLength(buffer, 1)).isEqualTo(value);
@@ -59,7 +59,7 @@ class VarintTest {
     }
 
     @Test
-    void lengthThatIsNotPaddedIsRefused() {
+    void getPaddedLengthRejectsWrongPadding() {
         assertThat(Varint.getPaddedLength(bytes(0x05, 0x80, 0x80, 0x00), 0)).isEqualTo(-1);
         assertThat(Varint.getPaddedLength(bytes(0x85, 0x00, 0x80, 0x00), 0)).isEqualTo(-1);
         assertThat(Varint.getPaddedLength(bytes(0x85, 0x80, 0x00, 0x00), 0)).isEqualTo(-1);
@@ -67,7 +67,7 @@ class VarintTest {
     }
 
     @Test
-    void arbitraryBytesGiveANumberOrARefusal() {
+    void randomBytesNeverThrow() {
         Seeds.forEach(2000, random -> {
             byte[] bytes = new byte[random.nextInt(12)];
             random.nextBytes(bytes);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Builds the class data sharing (CDS) archive that halves a command's startup time. The launcher runs this class. */
 public final class ClassArchive {
 
-    /** The timeout for each JVM run. A run takes a few seconds on an idle machine. */
+    /** The timeout for each child JVM that is started to build the archive. Each takes seconds on an idle machine. */
     private static final long STEP_SECONDS_MAX = 120;
 
     private ClassArchive() {}

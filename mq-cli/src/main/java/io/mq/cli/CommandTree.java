@@ -67,8 +67,8 @@ final class CommandTree {
     private CommandTree() {}
 
     /**
-     * Builds the command tree. Reading the annotations of all commands would double the startup time. So if the first
-     * word names a top-level command, the tree contains only that command.
+     * Builds the command tree for the command line {@code words}. If the first word names a top-level command, only
+     * that command is added, because reading the annotations of all commands would double the startup time.
      */
     static CommandLine of(CliInvocation call, Shell shell, List<String> words) {
         CommandSpec root = CommandSpec.forAnnotatedObject(call).name("mq");
@@ -95,7 +95,8 @@ final class CommandTree {
                     .forEach(name -> commands.addSubcommand(name, launched(name)));
         }
         OptionValues.register(commands, shell);
-        // Payloads such as "@alice" or "${HOME}" must be taken literally.
+        // Turn off picocli's expansion of @files and variables, so that payloads such as "@alice" or "${HOME}" are
+        // taken literally.
         return commands.setExpandAtFiles(false).setInterpolateVariables(false);
     }
 

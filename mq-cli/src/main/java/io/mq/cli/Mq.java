@@ -18,7 +18,10 @@ import picocli.CommandLine.ParseResult;
 /** The entry point of the {@code mq} command-line tool. */
 public final class Mq {
 
-    /** How long to wait after a signal for the reader of standard output to consume the remaining output. */
+    /**
+     * How long to wait after a stop signal before closing standard output. The wait lets the next program in a pipeline
+     * read the remaining output.
+     */
     private static final Duration OUTPUT_GRACE = Duration.ofSeconds(2);
 
     /**
@@ -42,7 +45,7 @@ public final class Mq {
         } finally {
             ended.countDown();
         }
-        // After a signal, the JVM exits by itself with status 128 plus the signal number.
+        // Do not call exit() after a signal: the JVM is already exiting, with status 128 plus the signal number.
         if (!shell.stop().isRequested()) {
             System.exit(status);
         }

@@ -104,8 +104,8 @@ final class UsageErrors {
     private UsageErrors() {}
 
     /**
-     * Rejects usage errors that picocli accepts. One example is an unknown word next to {@code --help}. Another is a
-     * command of the launcher script that is not the first argument.
+     * Detects usage errors that picocli lets through. Examples are an unknown word combined with {@code --help}, and
+     * {@code mq --json server}: the launcher script handles {@code server}, but only as the first argument.
      */
     static void check(CommandSpec command) {
         if (CommandTree.isLaunched(command)) {
@@ -155,8 +155,8 @@ final class UsageErrors {
                             OTHER_TOOL_HINTS.getOrDefault(command.name() + " " + option, advice));
         }
         if (command.subcommands().isEmpty()) {
-            // Users of the nats CLI tend to pass a topic as well as a group, because that tool's consumer commands take
-            // a stream name first.
+            // If a group command got an extra argument, explain that it takes no topic. Users of the nats CLI tend to
+            // pass a topic, because that tool's consumer commands take a stream name first.
             boolean isOfGroup = command.parent().userObject() instanceof GroupCommand
                     && command.positionalParameters().size() == 1;
             return "unexpected argument '%s'%s; %s"

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessCommandTest extends WithRecordingNode {
 
     @Test
-    void nameAloneIsAUserAndATopic() {
+    void subjectDefaultsToUserAndResourceDefaultsToTopic() {
         mq.run("access allow alice publish,describe orders.*").ok();
         mq.run("access deny role:intern all group:billing").ok();
         mq.run("access why alice publish orders").ok();
@@ -26,7 +26,7 @@ class AccessCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void passwordComesFromAFileWithoutItsLineEnd() throws IOException {
+    void passwordFileIsReadWithoutTrailingNewline() throws IOException {
         Files.writeString(mq.home().resolve("password"), "pass \"word\" \r\n");
 
         mq.run("access add-user Zoë --role publisher,viewer --new-password-file password")
@@ -55,7 +55,7 @@ class AccessCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void quotaHasOnlyTheBoundsThatAreGiven() {
+    void setQuotaSendsOnlySpecifiedLimits() {
         mq.run("access set-quota role:job --publish-messages=50 --topics=0").ok();
 
         assertThat(requests)

@@ -22,7 +22,10 @@ class BackupCommandTest extends WithRecordingNode {
 
     private static final String MESSAGES = "/api/v1/topics/t/partitions/0/messages";
 
-    /** Responses by request URI. Offsets 0 and 1 are messages that a queue group keeps beyond retention. */
+    /**
+     * The mock node's responses, keyed by request URI. The log starts at offset 2. Offsets 0 and 1 exist only as kept
+     * messages: copies made for a queue group before retention deleted them. Offsets 0, 3 and 4 are corrupt.
+     */
     private static final Map<String, String> ANSWERS = Map.of(
             "/api/v1/topics/t",
             "{\"name\": \"t\", \"partitions\": [{\"partition\": 0, \"startOffset\": 2, \"endOffset\": 6}]}",
@@ -76,7 +79,7 @@ class BackupCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void damagedMessagesAreNamedAndCanBeSkipped() throws IOException {
+    void corruptOffsetsAreReportedAndCanBeSkipped() throws IOException {
         Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new DamagedStreams())
                 .build()

@@ -21,7 +21,7 @@ class CompleterTest extends WithRecordingNode {
             group list --state s        | stuck
             backup save orders x        | :files
             """)
-    void offersWhatMayStandAtTheCursor(String typed, String offered) {
+    void completesCommandsOptionsAndValues(String typed, String offered) {
         responder =
                 request -> "{\"topics\": [{\"name\": \"orders\"}, {\"name\": \"o$(id)\"}], \"groups\": [\"billing\"]}";
 
@@ -29,7 +29,7 @@ class CompleterTest extends WithRecordingNode {
     }
 
     @Test
-    void queriesTheTypedServerAndIgnoresErrors() {
+    void queriesServerFromCommandLineAndIgnoresErrors() {
         status = 401;
 
         TestShell.Result result = mq.run("__complete tail -s " + url + "/other or");

@@ -35,7 +35,7 @@ class ContextCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void anotherAddressDoesNotGetTheSecret() {
+    void savedSecretIsNotSentToAnotherServer() {
         mq.run("access me --server " + url).ok();
         mq.with("MQ_SERVER", url).run("access me").ok();
         mq.run("context add prod --server " + url).ok();
@@ -45,7 +45,7 @@ class ContextCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void optionComesBeforeVariableAndThatBeforeTheCurrentContext() {
+    void precedenceIsOptionThenEnvironmentThenCurrentContext() {
         mq.run("context add test --server " + url + "/test").ok();
 
         mq.with("MQ_CONTEXT", "test").run("cluster describe").ok();
@@ -80,13 +80,13 @@ class ContextCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void mistypedContextLeadsToNoOther() {
+    void mistypedContextFailsWithoutSendingRequest() {
         assertThat(mq.run("status --context prdo").failed(2)).contains("the closest match is 'prod'");
         assertThat(requests).isEmpty();
     }
 
     @Test
-    void damagedFileIsNamedAndLeftAlone() throws IOException {
+    void corruptContextFileIsReportedAndNotOverwritten() throws IOException {
         Files.writeString(file, "{\"contexts\":");
 
         assertThat(mq.run("context add other").failed(1)).contains(file + " is not valid JSON");

@@ -25,7 +25,7 @@ class HelpPageTest {
     }
 
     @Test
-    void eachHelpBeginsWithThreeExamplesAndFitsEightyColumnsBelowThem(@TempDir Path home) {
+    void helpStartsWithThreeExamplesAndWrapsAtEightyColumns(@TempDir Path home) {
         assertThat(commands().map(CommandSpec::qualifiedName))
                 .hasSizeGreaterThan(60)
                 .allSatisfy(name -> {

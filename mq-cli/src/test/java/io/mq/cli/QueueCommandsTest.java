@@ -39,7 +39,7 @@ class QueueCommandsTest extends WithRecordingNode {
 
     @ParameterizedTest
     @ValueSource(strings = {"free", "skip"})
-    void messageThatIsLeftAsItWasIsAFailure(String verb) {
+    void commandFailsIfSelectedMessageIsUnchanged(String verb) {
         responder = request -> "{\"changed\": 1}";
 
         assertThat(mq.run("group " + verb + " g t -m 0:1,0:2").failed(1)).contains("1 message left unchanged");
@@ -47,7 +47,7 @@ class QueueCommandsTest extends WithRecordingNode {
     }
 
     @Test
-    void editCanRemoveAHeaderAndNothingElse() {
+    void editAcceptsHeaderRemovalAsOnlyChange() {
         responder = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";
 
         mq.run("dead-letters edit g t -m 7 --remove-header old").ok();

@@ -38,7 +38,7 @@ public record TestShell(Path home, Map<String, String> environment, String termi
 
         /** Asserts the exit status, and returns the command's standard error. */
         public String failed(int expected) {
-            assertThat(status).as("the status after: %s", errors).isEqualTo(expected);
+            assertThat(status).as("exit status; stderr: %s", errors).isEqualTo(expected);
             return errors;
         }
     }

@@ -78,7 +78,7 @@ class UsageErrorsTest extends WithRecordingNode {
     }
 
     @Test
-    void wrongWordIsRepeatedAsPlainText() {
+    void controlCharactersInUnknownCommandAreEscaped() {
         assertThat(mq.run("topic '\033]0;x\007\n'").failed(2)).contains("'\\u001b]0;x\\u0007\\n'");
     }
 }

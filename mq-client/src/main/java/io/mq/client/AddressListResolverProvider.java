@@ -31,8 +31,8 @@ public final class AddressListResolverProvider extends NameResolverProvider {
     static final String SCHEME = "mq";
 
     /**
-     * Lower than the priority of gRPC's DNS resolver (5), so that targets without a scheme are still resolved through
-     * DNS.
+     * The priority of this resolver. gRPC gives targets without a scheme to the resolver with the highest priority.
+     * That must remain the DNS resolver, which has priority 5.
      */
     private static final int PRIORITY = 4;
 
@@ -125,8 +125,8 @@ public final class AddressListResolverProvider extends NameResolverProvider {
             List<EquivalentAddressGroup> groups = new ArrayList<>();
             UnknownHostException unknown = null;
             for (ServerAddress address : order.of(addresses)) {
-                // Give each server its own authority. Otherwise TLS would verify every server against the first host
-                // name.
+                // Set each server's gRPC authority, the name that TLS checks the certificate against, to the server's
+                // own address. By default, gRPC would use the first server's name for all of them.
                 Attributes itsOwnName = Attributes.newBuilder()
                         .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, address.toString())
                         .build();

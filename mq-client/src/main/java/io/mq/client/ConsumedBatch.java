@@ -38,10 +38,10 @@ public final class ConsumedBatch implements Iterable<ConsumedMessage> {
     /**
      * Verifies the batch's checksums and decompresses its records.
      *
-     * @param from the first offset to keep, at most the batch's next offset
+     * @param from the offset of the first message to include. It must not exceed {@code batch.nextOffset()}.
      * @throws MqException if a checksum does not match
-     * @throws InvalidBatchException if the checksums match but the records are malformed, so fetching them again cannot
-     *     help
+     * @throws InvalidBatchException if the checksums match but the records are malformed. The producer sent them that
+     *     way, so fetching the batch again does not help.
      * @hidden for internal use only
      */
     public static ConsumedBatch open(TopicPartition partition, RecordBatch batch, long from) {

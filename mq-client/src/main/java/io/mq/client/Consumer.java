@@ -97,7 +97,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Returns the name that selects the group coordinator: the group's name, or the first topic if there is no group.
+     * Returns the name that is hashed to choose this consumer's coordinator node. This is the group's name or, for a
+     * consumer without a group, the name of its first topic.
      */
     private static String coordinatorKey(ConsumerConfig config) {
         return config.group().orElse(config.topics().get(0));
@@ -145,8 +146,8 @@ public final class Consumer implements AutoCloseable {
         while (true) {
             handleEvents();
             takeUpTo(config.pollMessagesMax(), batches);
-            // Renew credit even if there is nothing to return. Batches that were skipped as duplicates have also used
-            // credit.
+            // Grant the server new credit even if this poll has found no messages. The poll may have skipped duplicate
+            // batches, and those used up credit too.
             session.renewCredit();
             if (!batches.isEmpty()) {
                 return batches;

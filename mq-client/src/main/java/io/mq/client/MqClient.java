@@ -56,8 +56,8 @@ public final class MqClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * Limits how much data is written to the socket per system call. With Netty's default of 64 KiB, publishing uses a
-     * third more CPU.
+     * Netty's write buffer limits, raised so that each system call can write more data to the socket. With Netty's
+     * default of 64 KiB, publishing uses a third more CPU.
      */
     private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 

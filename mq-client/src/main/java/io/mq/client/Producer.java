@@ -45,12 +45,13 @@ import java.util.concurrent.TimeoutException;
  */
 public final class Producer implements AutoCloseable {
 
-    /** The estimated memory per message in addition to its bytes, for its future and its slot in the batch. */
+    /** The estimated heap overhead of a buffered message: its future, and its entry in the batch's callback array. */
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     /**
-     * The extra buffer space that each scheduled message is counted as using. Each scheduled message needs its own gRPC
-     * call. This charge keeps the number of concurrent calls low enough for them to complete within the deadline.
+     * Each scheduled message reserves this much of the send buffer, in addition to its own size. Every scheduled
+     * message is a separate gRPC call, so this limits the number of concurrent calls (to about 1,000 with the default
+     * buffer). With many more, the calls could not all complete within the deadline.
      */
     private static final int CALL_OVERHEAD_BYTES = 32 << 10;
 
@@ -271,7 +272,7 @@ public final class Producer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // Attach the cause to the error with which the remaining messages now fail.
+            // The remaining messages are about to fail with the exception "closed", so attach the cause to it.
             closed.addSuppressed(e);
         }
         shutDown(closed);

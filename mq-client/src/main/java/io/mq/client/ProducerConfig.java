@@ -40,7 +40,10 @@ public record ProducerConfig(
     /** The lowest allowed batch size, which leaves space for the batch header and a record. */
     private static final int BATCH_BYTES_MIN = 1 << 10;
 
-    /** The server can detect duplicates only among a producer's last 16 batches per partition. */
+    /**
+     * The upper limit of {@code framesInFlightMax}. Every batch in flight may need a retry, and the server remembers
+     * only a producer's last 16 batches per partition for deduplication.
+     */
     private static final int FRAMES_IN_FLIGHT_LIMIT = 16;
 
     public ProducerConfig {

@@ -77,7 +77,8 @@ public final class QueueWorker implements AutoCloseable {
         CountDownLatch over = new CountDownLatch(1);
         CompletableFuture<Void> unused = session.end().whenComplete((nothing, failure) -> over.countDown());
         try {
-            // The session has its own shutdown timer, so this wait times out only if an application callback blocks.
+            // The result of the wait is ignored. The session shuts itself down after atMost, so the wait can time out
+            // only if an application callback is blocking.
             boolean unusedInTime = over.await(atMost.plus(deadline).toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

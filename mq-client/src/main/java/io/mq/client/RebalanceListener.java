@@ -1,9 +1,9 @@
 package io.mq.client;
 
 /**
- * Is notified when a {@link Consumer} gains or loses partitions. The methods run on the polling thread, or on a
- * callback thread if the consumer has a {@link MessageListener}. For any one partition, a consumer runs only one
- * callback at a time.
+ * A listener that is notified when a {@link Consumer} gains or loses partitions. The methods run on the polling thread,
+ * or on a callback thread if the consumer has a {@link MessageListener}. For any one partition, a consumer runs only
+ * one callback at a time.
  */
 public interface RebalanceListener {
 

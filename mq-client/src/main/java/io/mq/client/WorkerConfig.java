@@ -102,8 +102,8 @@ public record WorkerConfig(
 
         /**
          * Sets the lease duration, from 100 ms to 12 hours. The worker renews leases automatically, so the duration
-         * does not limit processing time. It limits how long other workers must wait for the messages of a hung
-         * process. Default: the group's setting.
+         * does not limit processing time. If the worker's process hangs, its messages are redelivered to other workers
+         * after this time. Default: the group's setting.
          */
         public Builder lease(Duration time) {
             lease = Optional.of(time);

@@ -74,7 +74,7 @@ class AddressListTest {
     }
 
     @Test
-    void firstAddressIsUsedWhileItAnswers() {
+    void usesFirstAddressIfReachable() {
         try (FakeBroker other = FakeBroker.start(1);
                 MqClient client = client(first.address(), other.address())) {
             assertWorks(client);
@@ -83,7 +83,7 @@ class AddressListTest {
     }
 
     @Test
-    void refusingAddressIsSkipped() {
+    void skipsAddressThatRefusesConnections() {
         try (DeadAddress dead = new DeadAddress();
                 MqClient client = client(dead, second.address())) {
             assertWorks(client);
@@ -92,7 +92,7 @@ class AddressListTest {
 
     @Test
     @Tag("slow")
-    void silentAddressIsSkippedWithinTheDeadline() {
+    void skipsUnresponsiveAddressWithinDeadline() {
         try (SilentAddress silent = new SilentAddress();
                 MqClient client = client(silent, second.address())) {
             assertWorks(client);
@@ -107,14 +107,14 @@ class AddressListTest {
     }
 
     @Test
-    void addressMayBeOfIpv6() {
+    void acceptsIpv6Address() {
         try (MqClient client = client("[::1]:1", second.address())) {
             assertWorks(client);
         }
     }
 
     @Test
-    void failureNamesTheAddressesWhereNoHostIsKnown() {
+    void errorListsAddressesIfNoHostResolves() {
         try (MqClient client = MqClient.forAddresses(List.of("no..where:1", "nor..there:2"))
                 .deadline(Duration.ofMillis(500))
                 .build()) {
@@ -125,7 +125,7 @@ class AddressListTest {
     }
 
     @Test
-    void producerGoesOnWithTheOtherServerAndLosesNothing() {
+    void producerFailsOverWithoutLosingMessages() {
         try (MqClient client = client(first.address(), second.address());
                 Producer producer = client.producer(ProducerConfig.builder(TOPIC)
                         .batchBytesMax(1024)
@@ -148,13 +148,14 @@ class AddressListTest {
                 assertThat(futures.get(i)).isCompleted();
                 assertThat(futures.get(i).join().offset()).isEqualTo(i);
             }
-            // The in-flight message was stored by one server and confirmed by the other.
+            // Message 100 was stored by the first server, which stopped before responding. The second server therefore
+            // saw the retry as a duplicate.
             assertThat(futures.get(100).join().duplicate()).isTrue();
         }
     }
 
     @Test
-    void clientComesBackToTheFirstServerWhenTheOtherGoesAway() {
+    void clientFailsBackToFirstServerWhenSecondStops() {
         try (MqClient client = client(first.address(), second.address());
                 Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10).forEach(CompletableFuture::join);
@@ -171,7 +172,7 @@ class AddressListTest {
     }
 
     @Test
-    void consumerGoesOnWithTheOtherServerWhereItWas() {
+    void consumerKeepsPositionAfterFailover() {
         List<String> lost = new ArrayList<>();
         ConsumerConfig config = ConsumerConfig.group("g", TOPIC)
                 .autoCommit(Duration.ofHours(1))
@@ -196,7 +197,7 @@ class AddressListTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"localhost", "localhost:", ":50051", "localhost:x", "localhost:0", "localhost:65536", "a:1,b:2"})
-    void addressThatIsNoHostAndPortIsRefused(String address) {
+    void rejectsMalformedAddress(String address) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MqClient.forAddresses(List.of("localhost:50051", address)))
                 .withMessageContaining("\"" + address + "\"");
@@ -207,7 +208,7 @@ class AddressListTest {
      * An application may also use gRPC to call other services, so mq's name resolver must not take over their targets.
      */
     @Test
-    void targetsOfOtherChannelsMeanWhatTheyDidBefore() {
+    void dnsRemainsDefaultGrpcResolver() {
         assertThat(NameResolverRegistry.getDefaultRegistry().getDefaultScheme()).isEqualTo("dns");
     }
 }

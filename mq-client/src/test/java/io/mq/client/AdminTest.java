@@ -131,7 +131,7 @@ class AdminTest {
     }
 
     @Test
-    void createTopicWithoutSettingsSetsNone() throws Exception {
+    void createTopicWithoutSettingsSendsEmptyConfig() throws Exception {
         fake.answerWith(CreateTopicResponse.newBuilder()
                 .setTopic(TopicDescription.newBuilder().setName("orders"))
                 .build());
@@ -155,7 +155,7 @@ class AdminTest {
     }
 
     @Test
-    void listTopicsReturnsAPageAndTheTokenOfTheNext() throws Exception {
+    void listTopicsReturnsPageAndNextPageToken() throws Exception {
         fake.answerWith(ListTopicsResponse.newBuilder()
                 .addTopics(io.mq.proto.TopicSummary.newBuilder()
                         .setName("orders")
@@ -181,7 +181,7 @@ class AdminTest {
     }
 
     @Test
-    void alterTopicSendsWhatChangesAndReturnsTheTopic() throws Exception {
+    void alterTopicSendsOnlyChangedSettingsAndReturnsTopic() throws Exception {
         fake.answerWith(AlterTopicResponse.newBuilder().setTopic(DESCRIPTION).build());
         assertThat(get(admin.alterTopic("orders", OptionalInt.of(2), SETTINGS))).isEqualTo(TOPIC);
         assertAsked(
@@ -203,7 +203,7 @@ class AdminTest {
     }
 
     @Test
-    void deleteTopicNamesTheTopic() throws Exception {
+    void deleteTopicSendsTopicName() throws Exception {
         fake.answerWith(DeleteTopicResponse.getDefaultInstance());
         assertThat(get(admin.deleteTopic("orders"))).isNull();
         assertAsked(
@@ -211,7 +211,7 @@ class AdminTest {
     }
 
     @Test
-    void listGroupsReturnsAPageAndTheTokenOfTheNext() throws Exception {
+    void listGroupsReturnsPageAndNextPageToken() throws Exception {
         fake.answerWith(ListConsumerGroupsResponse.newBuilder()
                 .addConsumerGroups("billing")
                 .addConsumerGroups("books")
@@ -280,7 +280,7 @@ class AdminTest {
     }
 
     @Test
-    void offsetsReturnsWhatTheGroupHasCommitted() throws Exception {
+    void offsetsReturnsCommittedOffsets() throws Exception {
         fake.answerWith(FetchOffsetsResponse.newBuilder()
                 .addPartitions(GroupPartition.newBuilder()
                         .setTopic("orders")
@@ -301,7 +301,7 @@ class AdminTest {
     }
 
     @Test
-    void commitReturnsWhatIsCommittedThen() throws Exception {
+    void commitReturnsResultingCommittedOffset() throws Exception {
         fake.answerWith(CommitOffsetResponse.newBuilder().setCommittedOffset(9).build());
         assertThat(get(admin.commit(new TopicPartition("orders", 1), "billing", 5)))
                 .isEqualTo(9);
@@ -316,7 +316,7 @@ class AdminTest {
     }
 
     @Test
-    void seekOfOnePartitionNamesIt() throws Exception {
+    void seekInOnePartitionSendsPartitionNumber() throws Exception {
         fake.answerWith(SeekResponse.newBuilder()
                 .addPartitions(SoughtPartition.newBuilder()
                         .setPartition(0)
@@ -337,7 +337,7 @@ class AdminTest {
     }
 
     @Test
-    void seekOfAllPartitionsNamesNone() throws Exception {
+    void seekInAllPartitionsOmitsPartitionNumber() throws Exception {
         fake.answerWith(SeekResponse.newBuilder()
                 .addPartitions(SoughtPartition.newBuilder().setPartition(0).setOffset(3))
                 .addPartitions(SoughtPartition.newBuilder().setPartition(1).setOffset(4))
@@ -354,7 +354,7 @@ class AdminTest {
     }
 
     @Test
-    void deleteGroupNamesTheGroup() throws Exception {
+    void deleteGroupSendsGroupName() throws Exception {
         fake.answerWith(DeleteConsumerGroupResponse.getDefaultInstance());
         assertThat(get(admin.deleteGroup("billing"))).isNull();
         assertAsked(
@@ -365,7 +365,7 @@ class AdminTest {
     }
 
     @Test
-    void errorOfTheServerKeepsItsReason() {
+    void exceptionCarriesServerErrorDetails() {
         fake.failWith(FakeErrors.of(Status.FAILED_PRECONDITION, "GROUP_HAS_MEMBERS"));
         MqException failure = failureOf(admin.deleteGroup("billing"));
         assertThat(failure.code()).isEqualTo(Code.FAILED_PRECONDITION);
@@ -378,7 +378,7 @@ class AdminTest {
     }
 
     @Test
-    void serverThatIsAwayFailsACallAtItsDeadline() {
+    void callFailsAtDeadlineIfServerIsDown() {
         server.close();
         try (MqClient impatient = MqClient.forTarget(server.address())
                 .deadline(Duration.ofMillis(300))

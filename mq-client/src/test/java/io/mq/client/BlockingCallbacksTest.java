@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Listeners and callbacks may block, even on the client's own futures. */
+/** Tests that listeners and callbacks can block without a deadlock, even on futures that the client returns. */
 class BlockingCallbacksTest extends WithRealBroker {
 
-    /** More than the number of listener threads that one consumer has, on any machine. */
+    /** A number of partitions or consumers that exceeds a consumer's listener thread limit on any machine. */
     private static final int MANY = 2 * Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private void fill(String topic, int partitions, int messagesEach) {
@@ -41,7 +41,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void listenerThatWaitsForEachSendForwardsEverything() {
+    void listenerCanBlockOnSendWithoutDeadlock() {
         fill("in", MANY, 10);
         AtomicInteger forwarded = new AtomicInteger();
 
@@ -54,7 +54,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void listenerOnTheOnlyThreadOfASuppliedExecutorCanWaitForEveryKindOfFuture() {
+    void listenerOnSingleThreadExecutorCanBlockOnClientFutures() {
         fill("in", 2, 3);
         ExecutorService one = Executors.newSingleThreadExecutor();
         AtomicInteger forwarded = new AtomicInteger();
@@ -79,7 +79,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void blockedConsumersDelayNeitherAnotherConsumerNorASend() {
+    void blockedListenersDoNotDelayOtherConsumersOrProducers() {
         fill("in", MANY, 1);
         CountDownLatch release = new CountDownLatch(1);
         Set<Integer> blocked = ConcurrentHashMap.newKeySet();
@@ -105,7 +105,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void slowListenerTakesTurnsBetweenItsPartitions() {
+    void slowListenerDoesNotStarvePartitions() {
         fill("in", MANY, 1000);
         Set<TopicPartition> served = ConcurrentHashMap.newKeySet();
 
@@ -136,7 +136,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void closeInASendCallbackReturnsAndWhatWasSentIsStillStored() {
+    void closeInSendCallbackDoesNotBlockOrLosePendingMessages() {
         CompletableFuture<CompletableFuture<Published>> second = new CompletableFuture<>();
 
         producer.send(Message.of("first"), (published, failure) -> {
@@ -151,7 +151,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void callbackGetsEachResultOfABatchThatTheServerMadeItSplit() {
+    void callbackCanWaitForMessagesOfSplitBatch() {
         admin.createTopic(
                         "small",
                         1,
@@ -176,7 +176,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void messageComesAgainAfterAnErrorOfTheListener() {
+    void messageIsRedeliveredAfterListenerThrowsError() {
         publish("a");
         AtomicBoolean hasFailed = new AtomicBoolean();
         CompletableFuture<String> received = new CompletableFuture<>();
@@ -192,7 +192,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void seekEndsTheRetriesOfAMessageThatTheListenerFailsOn() {
+    void seekPastPoisonMessageStopsRetries() {
         publish("poison", "sound");
         CompletableFuture<Void> failed = new CompletableFuture<>();
         CompletableFuture<String> received = new CompletableFuture<>();
@@ -212,7 +212,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void interruptThatAListenerLeavesBehindDoesNotReachTheNextPartition() {
+    void interruptFlagIsClearedBetweenListenerTasks() {
         Callbacks callbacks = new Callbacks(null);
         Executor executor = callbacks.forListener();
         CompletableFuture<Void> allQueued = new CompletableFuture<>();
@@ -234,7 +234,7 @@ class BlockingCallbacksTest extends WithRealBroker {
     }
 
     @Test
-    void continuationsRunOnCallbackThreadsAndNeverOnTheLoop() {
+    void continuationsNeverRunOnEventLoop() {
         Consumer consumer = client.consumer(ConsumerConfig.group("g", TOPIC).build());
         Set<String> threads = ConcurrentHashMap.newKeySet();
 

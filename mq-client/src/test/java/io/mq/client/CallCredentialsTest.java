@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client sends credentials with every call, and obtains them again for each call. */
+/** Tests that the client obtains fresh credentials for every call, and sends them with the call. */
 @Timeout(60)
 class CallCredentialsTest {
 
@@ -112,7 +112,7 @@ class CallCredentialsTest {
     }
 
     @Test
-    void streamThatIsOpenedAnewHasANewToken() {
+    void reconnectUsesFreshToken() {
         try (MqClient client = client(numberedTokens());
                 Producer producer = client.producer(TOPIC)) {
             publish(producer, "a");
@@ -124,7 +124,7 @@ class CallCredentialsTest {
     }
 
     @Test
-    void tokenThatTheServerRefusesIsToldAtOnce() {
+    void rejectedTokenFailsWithoutRetry() {
         try (MqClient client = client(credentials(() -> "wrong"))) {
             MqException ofProducer = catchThrowableOfType(MqException.class, () -> client.producer(TOPIC));
             assertThat(ofProducer.code()).isEqualTo(Code.UNAUTHENTICATED);
@@ -146,7 +146,7 @@ class CallCredentialsTest {
     }
 
     @Test
-    void openProducerWhoseTokenIsRefusedLaterFails() {
+    void producerFailsIfTokenIsRejectedOnReconnect() {
         Iterator<String> tokens = List.of("right", "right", "wrong").iterator();
         CallCredentials expires = credentials(tokens::next);
         try (MqClient client = client(expires);
@@ -163,7 +163,7 @@ class CallCredentialsTest {
     }
 
     @Test
-    void tokenThatCannotBeHadFailsTheCall() {
+    void callFailsIfTokenCannotBeObtained() {
         try (MqClient client = client(unobtainable())) {
             MqException failure = catchThrowableOfType(MqException.class, () -> client.producer(TOPIC));
             assertThat(failure.code()).isEqualTo(Code.UNAUTHENTICATED);

@@ -67,7 +67,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void userSignsInWithEachCallToEachServer() {
+    void credentialsAreSentWithEveryCallToEveryServer() {
         try (MqClient client = client().user("zoë", "naïve: pass").build();
                 Producer producer = client.producer(TOPIC)) {
             publish(producer, "a");
@@ -77,7 +77,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void wrongPasswordIsToldOnce() {
+    void wrongPasswordFailsWithoutRetry() {
         try (MqClient client = client().user("zoë", "wrong").build()) {
             MqException failure = catchThrowableOfType(MqException.class, () -> client.producer(TOPIC));
             assertThat(failure.code()).isEqualTo(Code.UNAUTHENTICATED);
@@ -87,9 +87,9 @@ class ClientAuthenticationTest {
         assertThat(gate.calls).hasSize(2);
     }
 
-    /** The test ends the streams as the server does when a token expires. */
+    /** Simulates an expired token by ending the open streams with {@code UNAUTHENTICATED}, as the real server does. */
     @Test
-    void streamsThatOutliveTheirTokenGoOnWithTheNext() {
+    void streamsReconnectWithNewTokenAfterExpiry() {
         gate.expect("Bearer first");
         AtomicReference<String> token = new AtomicReference<>("first");
         try (MqClient client = client().token(token::get).build();
@@ -111,7 +111,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void openProducerWhosePasswordWasChangedFails() {
+    void producerFailsAfterPasswordChange() {
         try (MqClient client = client().user("zoë", "naïve: pass").build();
                 Producer producer = client.producer(TOPIC)) {
             publish(producer, "a");
@@ -128,7 +128,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void workerWhoseUserWasDeletedFails() {
+    void workerFailsAfterUserIsDeleted() {
         try (MqClient client = client().user("zoë", "naïve: pass").build();
                 QueueWorker worker =
                         client.worker(WorkerConfig.group("g", TOPIC).build(), message -> {})) {
@@ -144,7 +144,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void tokensMayBeAwayForAMoment() {
+    void retriesUntilSupplierReturnsValidToken() {
         gate.expect("Bearer there");
         Iterator<String> tokens = List.of("away", "away", "away").iterator();
         try (MqClient client = client().token(() -> tokens.hasNext() ? tokens.next() + " now" : "there")
@@ -159,7 +159,7 @@ class ClientAuthenticationTest {
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = {"", "se cret", "secret\r\nmq-caller: admin", "secrét"})
-    void textThatIsNoTokenIsRefusedAndNotRepeated(String token) {
+    void rejectsMalformedTokenWithoutEchoingIt(String token) {
         assertThatThrownBy(() -> client().token(token))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("cr");
@@ -167,7 +167,7 @@ class ClientAuthenticationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a:b"})
-    void nameThatBasicCannotSayIsRefused(String name) {
+    void rejectsUserNameThatIsEmptyOrContainsColon(String name) {
         assertThatThrownBy(() -> client().user(name, "secret"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + name + "\"")
@@ -176,7 +176,7 @@ class ClientAuthenticationTest {
 
     // ---- plain text
 
-    /** Returns gRPC's description of an established connection. */
+    /** Builds the {@code RequestInfo} that gRPC would pass for a connection to this address. Nothing is connected. */
     private static RequestInfo connection(String address, SecurityLevel level) throws UnknownHostException {
         InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(address), 50051);
         return new RequestInfo() {
@@ -224,7 +224,7 @@ class ClientAuthenticationTest {
     }
 
     @Test
-    void plainTextGoesNoFurtherThanThisMachine() throws Exception {
+    void plaintextCredentialsAreSentOnlyToLoopbackByDefault() throws Exception {
         assertThat(sentTo(connection("192.0.2.1", SecurityLevel.NONE), false))
                 .startsWith("UNAUTHENTICATED")
                 .contains("tls()")

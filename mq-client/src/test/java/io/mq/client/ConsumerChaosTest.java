@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Despite stream failures, every message is delivered in order. A message is redelivered only after the application has
- * been told that it lost the partition.
+ * Injects random stream failures, and checks that the consumer still delivers every message in order. A message may be
+ * redelivered only after the rebalance listener has been notified that the partition was lost.
  */
 @Timeout(120)
 @Tag("slow")
@@ -26,7 +26,7 @@ class ConsumerChaosTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
-    void messagesAreHandedOutInOrderWithoutAGap() {
+    void messagesAreDeliveredInOrderWithoutGaps() {
         Seeds.forEach(SEEDS, this::run);
     }
 

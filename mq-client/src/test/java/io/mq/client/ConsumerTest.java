@@ -94,7 +94,7 @@ class ConsumerTest {
     }
 
     @Test
-    void messagesComeInOrderWithAllThatWasSent() throws Exception {
+    void deliversMessagesInOrderWithKeyHeadersAndTimestamp() throws Exception {
         Producer producer = client.producer(TOPIC);
         producer.send(Message.of("a").toPartition(0).withKey("k").withHeader("h", "v"))
                 .get();
@@ -116,7 +116,7 @@ class ConsumerTest {
     }
 
     @Test
-    void pollWaitsForWhatArrivesAndNoLonger() {
+    void pollReturnsEmptyUntilMessagesArrive() {
         Consumer consumer = client.consumer(config().build());
         assertThat(consumer.poll(Duration.ofMillis(50))).isEmpty();
         store(1, 0, 3);
@@ -126,7 +126,7 @@ class ConsumerTest {
     }
 
     @Test
-    void pollReturnsNoMoreThanAskedFor() {
+    void pollRespectsMessageLimit() {
         store(0, 0, 100);
         Consumer consumer = client.consumer(config().pollMessagesMax(30).build());
         List<Integer> sizes = new ArrayList<>();
@@ -141,7 +141,7 @@ class ConsumerTest {
     }
 
     @Test
-    void pollCommitsWhatThePollBeforeReturned() {
+    void autoCommitCoversMessagesOnlyAfterNextPoll() {
         store(0, 0, 10);
         Consumer consumer =
                 client.consumer(config().autoCommit(Duration.ofMillis(20)).build());
@@ -152,7 +152,7 @@ class ConsumerTest {
     }
 
     @Test
-    void commitSyncCommitsWhatWasReturned() {
+    void commitSyncCommitsPolledMessages() {
         store(0, 0, 10);
         Consumer consumer =
                 client.consumer(config().manualCommit().pollMessagesMax(7).build());
@@ -164,7 +164,7 @@ class ConsumerTest {
     }
 
     @Test
-    void commitOfAPartitionThatIsNotHeldFails() {
+    void commitFailsForUnassignedPartition() {
         Consumer consumer = client.consumer(config().build());
         TopicPartition foreign = new TopicPartition("other", 0);
         assertThatThrownBy(() -> consumer.commitSync(Map.of(foreign, 3L)))
@@ -173,7 +173,7 @@ class ConsumerTest {
     }
 
     @Test
-    void nextConsumerGoesOnAtTheCommittedOffset() {
+    void nextConsumerResumesAtCommittedOffset() {
         store(0, 0, 10);
         Consumer first = client.consumer(config().pollMessagesMax(4).build());
         poll(first, 4);
@@ -185,7 +185,7 @@ class ConsumerTest {
     }
 
     @Test
-    void brokenStreamHandsOutNothingTwiceAndLosesNothing() {
+    void reconnectNeitherLosesNorDuplicatesMessages() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(
                 config().autoCommit(Duration.ofHours(1)).pollMessagesMax(7).build());
@@ -197,7 +197,7 @@ class ConsumerTest {
     }
 
     @Test
-    void brokerThatWasAwayIsFoundAgain() {
+    void reconnectsAfterBrokerRestart() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().build());
         poll(consumer, 10);
@@ -208,7 +208,7 @@ class ConsumerTest {
     }
 
     @Test
-    void partitionThatAnotherHadBeginsAnewAndTheApplicationIsTold() {
+    void reassignmentDuringDisconnectReportsLossAndResumesAtCommittedOffset() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);
@@ -220,7 +220,7 @@ class ConsumerTest {
     }
 
     @Test
-    void groupMovedWhileTheStreamWasBrokenBeginsThere() {
+    void seekDuringDisconnectTakesEffectAfterReconnect() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);
@@ -234,7 +234,7 @@ class ConsumerTest {
     }
 
     @Test
-    void commitWhoseAnswerWasLostIsSentAgain() {
+    void commitIsResentIfResponseIsLost() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);
@@ -246,7 +246,7 @@ class ConsumerTest {
     }
 
     @Test
-    void silentServerIsLeft() {
+    void reconnectsWhenHeartbeatsStop() {
         try (MqClient impatient = MqClient.forTarget(broker.address())
                 .deadline(Duration.ofMillis(500))
                 .build()) {
@@ -263,7 +263,7 @@ class ConsumerTest {
     }
 
     @Test
-    void damagedBytesAreNotHandedOutButAskedForAgain() {
+    void corruptBatchIsRefetchedInsteadOfDelivered() {
         groups.damageNextBatch();
         store(0, 0, 5);
         Consumer consumer = client.consumer(config().build());
@@ -271,7 +271,10 @@ class ConsumerTest {
         assertThat(poll(consumer, 5)).isEqualTo(numbered(0, 5));
     }
 
-    /** The checksums match but the records are malformed, so refetching the batch would loop forever. */
+    /**
+     * These batches have valid checksums but malformed records. The consumer must skip the records, because fetching
+     * them again would return the same bytes forever.
+     */
     @Test
     void malformedBatchIsSkipped() {
         store(0, 0, 2);
@@ -289,7 +292,7 @@ class ConsumerTest {
     }
 
     @Test
-    void listenerIsThroughWithWhatNobodyCanRead() {
+    void listenerSkipsMalformedBatchAndCommitsPastIt() {
         store(0, 0, 2);
         broker.store(0, CompressedDamage.CUT_SHORT.batch(Compression.ZSTD));
         Consumer consumer =
@@ -317,7 +320,7 @@ class ConsumerTest {
     }
 
     @Test
-    void pausedPartitionKeepsNeitherItsMessagesNorThoseOfOthers() {
+    void pausedPartitionLosesNoMessagesAndDoesNotBlockOthers() {
         Consumer consumer =
                 client.consumer(config().manualCommit().credit(4000, 1000).build());
         consumer.poll(SHORT);
@@ -333,7 +336,7 @@ class ConsumerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
-    void pausedPartitionsLeaveMessageCreditToOthers(int paused) {
+    void pausedPartitionsDoNotExhaustMessageCredit(int paused) {
         broker.createTopic(TOPIC, paused + 1);
         Consumer consumer =
                 client.consumer(config().manualCommit().credit(1 << 20, 80).build());
@@ -350,13 +353,13 @@ class ConsumerTest {
     }
 
     @Test
-    void partitionThatHasAllCreditWhenItIsPausedGivesItUp() {
+    void pausingPartitionFreesCreditOfItsBufferedBatches() {
         store(0, 0, 10);
         store(0, 10, 100);
         Consumer consumer = client.consumer(
                 config().manualCommit().credit(1 << 20, 80).pollMessagesMax(1).build());
         assertThat(poll(consumer, 1)).containsExactly("m0");
-        // Wait until both batches have arrived. The commit's response follows them on the same stream.
+        // Use a commit to wait until both batches have arrived: its response comes after them on the same stream.
         consumer.commitSync();
         consumer.pause(P0);
         store(1, 0, 5);
@@ -394,7 +397,7 @@ class ConsumerTest {
     }
 
     @Test
-    void seekMovesTheGroup() throws Exception {
+    void seekReplaysMessagesWithoutRebalance() throws Exception {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().build());
         poll(consumer, 10);
@@ -406,7 +409,7 @@ class ConsumerTest {
     }
 
     @Test
-    void consumerAloneGoesOnWhereItWas() {
+    void consumerWithoutGroupKeepsPositionAfterReconnect() {
         store(0, 0, 10);
         store(1, 0, 3);
         Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build());
@@ -419,7 +422,7 @@ class ConsumerTest {
     }
 
     @Test
-    void consumerAloneGetsAllOfAPartitionThatIsAddedWhileItIsCutOff() {
+    void consumerWithoutGroupFullyReadsPartitionAddedDuringDisconnect() {
         store(0, 0, 10);
         store(1, 0, 10);
         Consumer consumer = client.consumer(
@@ -439,7 +442,7 @@ class ConsumerTest {
     }
 
     @Test
-    void anotherOfTheSameNameEndsThisOne() {
+    void consumerWithExplicitIdStopsWhenFenced() {
         Consumer consumer = client.consumer(config().consumerId("a").build());
         consumer.poll(SHORT);
         groups.fence();
@@ -448,7 +451,7 @@ class ConsumerTest {
     }
 
     @Test
-    void consumerWhoseNameTheServerGaveGoesOnWhenItIsFenced() {
+    void consumerWithGeneratedIdReconnectsWhenFenced() {
         Consumer consumer = client.consumer(config().build());
         groups.fence();
         store(0, 0, 2);
@@ -457,7 +460,7 @@ class ConsumerTest {
 
     @Test
     @Tag("slow")
-    void callThatWasGivenUpAndComesLateDoesNotEndItsConsumer() {
+    void consumerReconnectsWhenFencedByItsOwnAbandonedCall() {
         try (MqClient impatient = MqClient.forTarget(broker.address())
                 .deadline(Duration.ofSeconds(2))
                 .build()) {
@@ -479,7 +482,7 @@ class ConsumerTest {
     }
 
     @Test
-    void groupThatStartsAtTheEndMissesNothingAfterAnInterruption() {
+    void groupStartingAtLatestMissesNoMessagesAfterReconnect() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().start(StartFrom.latest()).build());
         consumer.poll(SHORT);
@@ -491,7 +494,7 @@ class ConsumerTest {
     }
 
     @Test
-    void listenerGetsMessagesOfAPartitionOneAtATimeAndCommitsThem() {
+    void listenerProcessesEachPartitionSequentiallyAndCommits() {
         for (int i = 0; i < 20; i++) {
             store(0, 100 * i, 100 * i + 100);
             store(1, 100 * i, 100 * i + 100);
@@ -518,7 +521,7 @@ class ConsumerTest {
     }
 
     @Test
-    void listenerThatFailsGetsTheMessageAgain() {
+    void messageIsRedeliveredAfterListenerThrows() {
         store(0, 0, 5);
         Consumer consumer = client.consumer(config().build());
         ConcurrentLinkedQueue<String> seen = new ConcurrentLinkedQueue<>();
@@ -533,7 +536,7 @@ class ConsumerTest {
     }
 
     @Test
-    void listenerGoesOnThroughBrokenStreams() {
+    void listenerReceivesEachMessageOnceAcrossReconnects() {
         Consumer consumer =
                 client.consumer(config().autoCommit(Duration.ofMillis(5)).build());
         ConcurrentLinkedQueue<String> seen = new ConcurrentLinkedQueue<>();
@@ -577,7 +580,7 @@ class ConsumerTest {
     }
 
     @Test
-    void closeDoesNotWaitForMessagesThatComeAfterIt() throws Exception {
+    void closeIgnoresMessagesThatArriveWhileClosing() throws Exception {
         store(0, 0, 1);
         CompletableFuture<Void> busy = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
@@ -601,7 +604,7 @@ class ConsumerTest {
     }
 
     @Test
-    void closeDoesNotWaitForACommitThatIsLost() {
+    void closeDoesNotWaitForCommitOfLostPartition() {
         store(0, 0, 10);
         try (MqClient patient = patientClient()) {
             Consumer consumer = patient.consumer(config().manualCommit().build());
@@ -622,14 +625,14 @@ class ConsumerTest {
     }
 
     @Test
-    void unknownTopicIsToldAtOnce() {
+    void unknownTopicFailsImmediately() {
         assertThatThrownBy(() ->
                         client.consumer(ConsumerConfig.group("g", "nowhere").build()))
                 .hasMessageContaining("TOPIC_NOT_FOUND");
     }
 
     @Test
-    void lateCommitAfterASeekIsRefused() throws Exception {
+    void commitAfterSeekDoesNotUndoSeek() throws Exception {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);

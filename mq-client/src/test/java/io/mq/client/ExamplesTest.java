@@ -98,8 +98,8 @@ class ExamplesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
-    void tlsAndSignIn() throws Exception {
+    @SuppressWarnings("deprecation") // The replacement for SelfSignedCertificate requires Bouncy Castle.
+    void tlsAndAuthentication() throws Exception {
         String password = "p4ss";
         SelfSignedCertificate certificate = SelfSignedCertificate.builder()
                 .fqdn("localhost")

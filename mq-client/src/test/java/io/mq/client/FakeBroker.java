@@ -38,7 +38,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     volatile long windowBytes = 4 << 20;
 
     private final Map<TopicPartition, FakeLog> logs = new HashMap<>();
-    /** The shard of each partition, for all topics. Empty if there is only one shard. */
+    /** The shard of each partition, indexed by partition number. All topics use this mapping. Empty for one shard. */
     volatile List<Integer> partitionShards = List.of();
 
     private final Map<String, Integer> partitions = new HashMap<>();
@@ -204,7 +204,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     /**
      * Registers a stream, ends the producer's previous stream if it is open, and returns the producer's new epoch.
      *
-     * @throws StatusRuntimeException if the stream expects to replace an epoch other than the latest
+     * @throws StatusRuntimeException if the request's {@code after_epoch} is not the producer's current epoch
      */
     synchronized int publishStreamOpened(FakePublishStream stream, PublishStreamInit init) {
         streamsSeen++;

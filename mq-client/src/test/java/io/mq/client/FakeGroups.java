@@ -14,7 +14,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The consumers of a fake broker. All group names refer to one group. Guarded by the broker. */
+/**
+ * The fake broker's consumer group logic. It ignores group names, and puts all members into a single group. Guarded by
+ * the broker's monitor.
+ */
 final class FakeGroups {
 
     Duration heartbeatInterval = Duration.ofMillis(200);

@@ -25,7 +25,7 @@ class FilteredConsumerTest extends WithRealBroker {
         admin.alterGroup(READERS, GroupSettings.NONE.withFilter("wanted = 'true'"))
                 .join();
         publishRound();
-        // The credit is far smaller than the filtered data, so filtered messages must not use it up.
+        // Use far less credit than the filtered-out messages would need, to check that they consume no credit.
         consumer = client.consumer(ConsumerConfig.group(READERS, TOPIC)
                 .credit(2000, 10)
                 .autoCommit(Duration.ofMillis(20))
@@ -61,7 +61,7 @@ class FilteredConsumerTest extends WithRealBroker {
     }
 
     @Test
-    void pollsGoOverGapsAndASeekMayEndInOne() {
+    void pollAndSeekSkipFilteredOffsets() {
         soon(() -> assertThat(polled()).isEqualTo(wanted(0, COUNT)));
         consumer.commitSync();
         awaitLastCommitted();
@@ -73,7 +73,7 @@ class FilteredConsumerTest extends WithRealBroker {
     }
 
     @Test
-    void listenerGetsEachMessageOnceThroughARestart() throws IOException {
+    void listenerReceivesEachMessageOnceAcrossBrokerRestart() throws IOException {
         consumer.listen(message -> read.add(message.offset()));
         soon(() -> assertThat(read).isEqualTo(wanted(0, COUNT)));
         awaitLastCommitted();

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Despite frame and stream failures, every confirmed message is stored exactly once and in order. */
+/**
+ * Injects random batch and stream failures, and checks that every acknowledged message is stored exactly once and in
+ * order.
+ */
 @Timeout(120)
 class ProducerChaosTest {
 
@@ -64,7 +67,7 @@ class ProducerChaosTest {
             case 0 -> new FrameOutcome.Break();
             case 1 -> new FrameOutcome.StoreAndBreak();
             case 2 -> FrameOutcome.REFUSE;
-            // An unknown outcome is injected less often, because the client backs off before it opens another stream.
+            // Inject unknown outcomes only rarely to keep the test fast. Each makes the client back off and reconnect.
             case 3 ->
                 random.nextInt(4) == 0
                         ? new FrameOutcome.Doubt(random.nextBoolean())
@@ -95,16 +98,17 @@ class ProducerChaosTest {
                 confirmed.add("m" + i);
             } else if (future.handle((published, failure) -> ((MqException) failure).isOutcomeUnknown())
                     .join()) {
-                // The message may have been stored, but the retry that would have returned its offset was refused.
+                // Accept this message whether or not it is in the log. An attempt may have stored it without a
+                // response, before the fake broker rejected the retry.
                 uncertain.add("m" + i);
             }
         }
         Set<String> rest = new HashSet<>(broker.stored());
         assertThat(rest.containsAll(confirmed))
-                .as("all that was confirmed is stored")
+                .as("every acknowledged message is stored")
                 .isTrue();
         rest.removeAll(confirmed);
         rest.removeAll(uncertain);
-        assertThat(rest).as("stored, though it failed as not stored").isEmpty();
+        assertThat(rest).as("stored despite a definite failure").isEmpty();
     }
 }

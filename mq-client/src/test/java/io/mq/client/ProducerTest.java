@@ -69,10 +69,13 @@ class ProducerTest {
         await().until(() -> broker.framesSeen() >= count);
     }
 
-    /** Covers the case in which there is no connection, so a gRPC call ends before its {@code start} method returns. */
+    /**
+     * While the server is down, each new gRPC call fails before its {@code start} method returns. The producer must
+     * keep retrying after such synchronous failures.
+     */
     @Test
     @Tag("slow")
-    void serverThatIsAwayForManyAttemptsIsFoundAgain() throws Exception {
+    void reconnectsAfterManyFailedAttempts() throws Exception {
         Producer producer = client.producer(TOPIC);
         producer.send(Message.of("a").toPartition(0)).get();
         int port = broker.goAway();
@@ -83,7 +86,7 @@ class ProducerTest {
     }
 
     @Test
-    void publishedTellsWhereTheMessageIs() throws Exception {
+    void sendReturnsPartitionAndOffset() throws Exception {
         Producer producer = client.producer(TOPIC);
         Published first = producer.send(Message.of("a").toPartition(1)).get();
         Published second = producer.send(Message.of("b").toPartition(1)).get();
@@ -93,7 +96,7 @@ class ProducerTest {
     }
 
     @Test
-    void messageIsSentAtOnceWhenNothingIsOnItsWay() throws Exception {
+    void messageIsSentImmediatelyIfNothingIsInFlight() throws Exception {
         Producer producer = client.producer(TOPIC);
         for (int i = 0; i < 10; i++) {
             producer.send(Message.of("m" + i).toPartition(0)).get();
@@ -102,7 +105,7 @@ class ProducerTest {
     }
 
     @Test
-    void messagesGatherWhileOneIsOnItsWay() {
+    void messagesAreBatchedWhileBatchIsInFlight() {
         Producer producer = client.producer(TOPIC);
         broker.hold();
         send(producer, 0, 1);
@@ -115,7 +118,7 @@ class ProducerTest {
     }
 
     @Test
-    void fullBatchesGoOutWhileOthersAreOnTheirWayUpToTheLimit() {
+    void fullBatchesArePipelinedUpToInFlightLimit() {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).framesInFlightMax(3).build());
         broker.hold();
@@ -129,7 +132,7 @@ class ProducerTest {
     }
 
     @Test
-    void noMoreIsOnItsWayThanTheServersWindow() {
+    void inFlightBytesStayWithinServerWindow() {
         broker.windowBytes = 5000;
         AtomicLong bytes = new AtomicLong();
         broker.setFates(frame -> {
@@ -150,7 +153,7 @@ class ProducerTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyCompressionArrives(Compression compression) {
+    void publishesWithEveryCodec(Compression compression) {
         Producer producer = client.producer(config().compression(compression).build());
         send(producer, 0, 5000);
         producer.flush();
@@ -158,7 +161,7 @@ class ProducerTest {
     }
 
     @Test
-    void equalKeysShareAPartitionAndOthersTakeTurns() throws Exception {
+    void equalKeysSharePartitionAndKeylessMessagesUseRoundRobin() throws Exception {
         Producer producer = client.producer(TOPIC);
         Published first =
                 producer.send(Message.of("a").withKey("k").withHeader("h", "v")).get();
@@ -172,7 +175,7 @@ class ProducerTest {
     }
 
     @Test
-    void unknownTopicIsToldAtOnce() {
+    void unknownTopicFailsImmediately() {
         assertThatThrownBy(() -> client.producer("nowhere")).isInstanceOfSatisfying(MqException.class, e -> {
             assertThat(e.code()).isEqualTo(Code.NOT_FOUND);
             assertThat(e.reason()).isEqualTo("TOPIC_NOT_FOUND");
@@ -183,7 +186,7 @@ class ProducerTest {
     }
 
     @Test
-    void partitionThatIsNotThereIsToldAtOnce() {
+    void unknownPartitionFailsImmediately() {
         Producer producer = client.producer(TOPIC);
         assertThatThrownBy(() -> producer.send(Message.of("a").toPartition(3)))
                 .isInstanceOfSatisfying(
@@ -191,14 +194,14 @@ class ProducerTest {
     }
 
     @Test
-    void messageLargerThanABatchGoesAlone() throws Exception {
+    void messageAboveBatchSizeIsSentInItsOwnBatch() throws Exception {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         producer.send(Message.of("a".repeat(5000)).toPartition(0)).get();
         assertThat(broker.stored(0)).containsExactly("a".repeat(5000));
     }
 
     @Test
-    void messageLargerThanTheServerTakesIsRefused() {
+    void rejectsMessageAboveServerLimit() {
         broker.batchBytesMax = 2000;
         Producer producer = client.producer(TOPIC);
         assertThatThrownBy(() -> producer.send(Message.of("a".repeat(2000))))
@@ -208,7 +211,7 @@ class ProducerTest {
     }
 
     @Test
-    void fullBufferFailsASendThatMayNotWait() {
+    void nonBlockingSendFailsWhenBufferIsFull() {
         Producer producer = client.producer(config().batchBytesMax(1024)
                 .bufferBytesMax(4096)
                 .blockMax(Duration.ZERO)
@@ -225,7 +228,7 @@ class ProducerTest {
     }
 
     @Test
-    void fullBufferLetsASendWait() throws Exception {
+    void sendBlocksWhileBufferIsFull() throws Exception {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).bufferBytesMax(4096).build());
         broker.hold();
@@ -239,7 +242,7 @@ class ProducerTest {
     }
 
     @Test
-    void brokenStreamLosesNothingAndStoresNothingTwice() {
+    void reconnectNeitherLosesNorDuplicatesMessages() {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).framesInFlightMax(4).build());
         broker.hold();
@@ -257,7 +260,7 @@ class ProducerTest {
     }
 
     @Test
-    void brokerThatWasAwayIsFoundAgain() {
+    void reconnectsAfterBrokerRestart() {
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 10);
         producer.flush();
@@ -269,7 +272,7 @@ class ProducerTest {
     }
 
     @Test
-    void frameThatFailsForNowKeepsItsPlace() {
+    void retriesPreserveMessageOrder() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<Long> failOnce = new ArrayList<>(List.of(2L, 3L, 5L));
         broker.setFates(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
@@ -280,7 +283,7 @@ class ProducerTest {
 
     /** Simulates a leader change: the frame's outcome is still unknown when the stream breaks. */
     @Test
-    void frameInDoubtIsNotStoredTwiceWhereTheStreamBreaksBeforeItIsSentAgain() {
+    void batchWithUnknownOutcomeIsNotDuplicatedAfterReconnect() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<FrameOutcome> first = new ArrayList<>(List.of(new FrameOutcome.Doubt(true), new FrameOutcome.Break()));
         broker.setFates(frame -> first.isEmpty() ? FrameOutcome.STORE : first.remove(0));
@@ -307,7 +310,7 @@ class ProducerTest {
 
     @ParameterizedTest
     @EnumSource
-    void refusedMessageTakesNoOtherWithIt(Compression compression) {
+    void invalidMessageDoesNotFailRestOfBatch(Compression compression) {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).compression(compression).build());
         broker.setFates(refusing("m0", "m171", "m172", "m999"));
@@ -328,7 +331,7 @@ class ProducerTest {
     }
 
     @Test
-    void refusedMessageIsFoundInFewFrames() {
+    void invalidMessageIsIsolatedByBisection() {
         Producer producer = client.producer(TOPIC);
         broker.setFates(refusing("m700"));
         broker.hold();
@@ -337,14 +340,14 @@ class ProducerTest {
         send(producer, 1, 1024);
         broker.letGo();
         producer.flush();
-        // Isolating one of 1,024 messages takes ten splits. Even with the resends after each rejection, that needs far
-        // fewer frames than there are messages.
+        // The producer finds the invalid message by halving the batch, which takes ten splits for 1,024 messages. The
+        // limit of 100 frames also allows for the batches that are resent after each rejection.
         assertThat(broker.framesSeen()).isLessThan(100);
         assertThat(broker.stored(0)).isEqualTo(without(numbered(0, 1024), "m700"));
     }
 
     @Test
-    void flushWaitsForAllPartsOfARefusedBatch() throws Exception {
+    void flushWaitsForAllPartsOfSplitBatch() throws Exception {
         Producer producer = client.producer(TOPIC);
         broker.setFates(refusing("m700"));
         broker.hold();
@@ -360,7 +363,7 @@ class ProducerTest {
     }
 
     @Test
-    void refusedMessageWhoseFollowersWereCutOffLeavesNoHole() {
+    void rejectionFollowedByDisconnectLeavesNoSequenceGap() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         Function<io.mq.proto.PublishFrame, FrameOutcome> refusing = refusing("m90");
         broker.setFates(frame -> frame.getFrameId() == 4 ? new FrameOutcome.Break() : refusing.apply(frame));
@@ -384,7 +387,7 @@ class ProducerTest {
     }
 
     @Test
-    void streamThatBeginsWhenItWasGivenUpOnDoesNotEndTheNext() throws Exception {
+    void abandonedOpenRequestDoesNotFenceNewerStream() throws Exception {
         broker.setOpeningOutcomes(OpeningOutcome.LATE);
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 3);
@@ -399,7 +402,7 @@ class ProducerTest {
     }
 
     @Test
-    void streamsWhoseBeginningsAreNotAnsweredAreFollowed() {
+    void recoversEpochIfOpenResponseIsLost() {
         broker.setOpeningOutcomes(OpeningOutcome.LOST);
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 3).forEach(CompletableFuture::join);
@@ -425,7 +428,7 @@ class ProducerTest {
     }
 
     @Test
-    void producerOfTheSameIdGoesOnWhereTheOtherWas() throws Exception {
+    void newProducerWithSameIdContinuesSequenceAndFencesOldProducer() throws Exception {
         ProducerConfig config = config().producerId(7).build();
         Producer first = client.producer(config);
         send(first, 0, 3);
@@ -439,7 +442,7 @@ class ProducerTest {
     }
 
     @Test
-    void unansweredMessageFailsWithAnUnknownOutcomeAndThoseBehindItGoOn() {
+    void timedOutMessageHasUnknownOutcomeAndLaterSendsSucceed() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
         broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
@@ -451,7 +454,7 @@ class ProducerTest {
     }
 
     @Test
-    void lostFrameThatWasGivenUpLeavesNoHole() {
+    void timedOutBatchLeavesNoSequenceGap() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
         broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.KeepSilent() : FrameOutcome.STORE);
@@ -462,7 +465,7 @@ class ProducerTest {
     }
 
     @Test
-    void messageThatWasNeverSentFailsAsNotStored() {
+    void unsentMessageFailsWithDeliveryTimeout() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
         broker.goAway();
@@ -474,7 +477,7 @@ class ProducerTest {
     }
 
     @Test
-    void closeWaitsForWhatWasSent() {
+    void closeWaitsForPendingMessages() {
         Producer producer = client.producer(TOPIC);
         List<CompletableFuture<Published>> futures = send(producer, 0, 1000);
         producer.close();
@@ -485,7 +488,7 @@ class ProducerTest {
     }
 
     @Test
-    void closeGivesUpWhatIsNotConfirmedInTime() {
+    void closeFailsUnacknowledgedMessagesAfterTimeout() {
         Producer producer = client.producer(TOPIC);
         broker.hold();
         CompletableFuture<Published> sent = send(producer, 0, 1).get(0);
@@ -498,7 +501,7 @@ class ProducerTest {
     }
 
     @Test
-    void callbackThatBlocksKeepsNothingElseFromGoingOn() throws Exception {
+    void blockedCallbackDoesNotDelayOtherProducers() throws Exception {
         Producer producer = client.producer(TOPIC);
         CompletableFuture<Void> release = new CompletableFuture<>();
         producer.send(Message.of("a").toPartition(0), (published, failure) -> release.join());

@@ -36,7 +36,7 @@ class QueueAdminTest extends WithRealBroker {
     }
 
     @Test
-    void settingsComeBackAndStayWhereTheyAreLeftOut() {
+    void alterGroupReturnsSettingsAndKeepsOmittedValues() {
         GroupSettings all = GroupSettings.QUEUE
                 .withFilter("region = 'eu'")
                 .withLease(HOUR)
@@ -61,7 +61,7 @@ class QueueAdminTest extends WithRealBroker {
     }
 
     @Test
-    void deadLettersAreFoundEditedSkippedAndRedriven() {
+    void deadLettersCanBeSearchedEditedSkippedAndRedriven() {
         publishAndReject("k:to bob", "to eve", "to ann");
 
         QueuedMessage dead =
@@ -86,7 +86,7 @@ class QueueAdminTest extends WithRealBroker {
     }
 
     @Test
-    void manyDeadLettersComeInPagesAndTheirRedriveCanBeSteered() {
+    void deadLettersArePagedAndRedriveCanBePausedAndCancelled() {
         publishAndReject(IntStream.range(0, 130).mapToObj(Integer::toString).toArray(String[]::new));
         String next = queue.list(DeliveryState.DEAD, "").join().nextToken().orElseThrow();
         assertThat(queue.list(DeliveryState.DEAD, next).join().items()).hasSize(30);

@@ -37,7 +37,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void listenerSettlesByHowItReturns() {
+    void listenerOutcomeDeterminesSettlement() {
         publish("ack", "throw", "error", "delay", "reject", "park", "release");
         Set<String> seen = ConcurrentHashMap.newKeySet();
         work(config(), message -> {
@@ -70,7 +70,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void lastAttemptDiesWithTheBeginningOfItsExceptionsText() {
+    void deadLetterReasonStartsWithLastExceptionText() {
         admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(2)).join();
         publish("a");
         work(config(), message -> {
@@ -83,7 +83,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void holdsItsPrefetchAndWorksOnItsConcurrency() {
+    void respectsPrefetchAndConcurrencyLimits() {
         publish("a", "b", "c", "d", "e", "f", "g", "h");
         work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> goOn.await());
 
@@ -96,7 +96,7 @@ class QueueWorkerTest extends WithRealBroker {
 
     @ParameterizedTest
     @CsvSource({"true, 4", "false, 2"})
-    void failedMessageHoldsBackItsOwnKeyWithoutAnAttempt(boolean keyRuns, int leased) {
+    void nackBlocksLaterMessagesOfSameKeyWithoutUsingTheirAttempts(boolean keyRuns, int leased) {
         publish("k:1", "k:2", "k:3", "other:1");
         work(config().concurrency(4).keyRuns(keyRuns), message -> {
             goOn.await();
@@ -118,7 +118,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void keysStayInOrderAmongWorkersThatFailAtRandom() {
+    void keyOrderIsPreservedAcrossWorkersDespiteRandomNacks() {
         long seed = 22;
         int count = 3000;
         int keys = 30;
@@ -150,7 +150,7 @@ class QueueWorkerTest extends WithRealBroker {
 
     @Test
     @Tag("slow")
-    void renewsWhatRunsAndWhatWaits() {
+    void renewsLeasesOfRunningAndPrefetchedMessages() {
         Duration lease = Duration.ofSeconds(3);
         publish("a", "b");
         work(config().lease(lease), message -> goOn.await());
@@ -165,7 +165,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void settlesAfterARestartWhatItHadBefore() throws IOException {
+    void settlesHeldMessagesAfterBrokerRestart() throws IOException {
         publish("k:1", "k:2", "c", "d");
         work(config().prefetch(3), message -> goOn.await());
         soon(() -> assertThat(begun).hasSize(1));
@@ -179,7 +179,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void ackWhoseAnswerIsLostMayHaveCountedAndCostsItsKeyNoAttempt() throws IOException {
+    void lostAckResponseReportsUnknownOutcomeAndCostsLaterMessagesNoAttempt() throws IOException {
         publish("k:1", "k:2", "k:3");
         Semaphore turns = new Semaphore(0);
         try (Relay relay = new Relay(broker.port());
@@ -206,7 +206,7 @@ class QueueWorkerTest extends WithRealBroker {
     @ValueSource(booleans = {true, false})
     @Tag("slow")
     @SuppressWarnings("try") // The try block never refers to the worker.
-    void beginsNothingThatOthersHaveTakenWhileItWasCutOff(boolean finishesMeanwhile) throws IOException {
+    void dropsPrefetchedMessagesReassignedDuringDisconnect(boolean finishesMeanwhile) throws IOException {
         publish("k:1", "k:2", "c");
         AtomicReference<LeasedMessage> running = new AtomicReference<>();
         try (Relay relay = new Relay(broker.port());
@@ -236,7 +236,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void closeReleasesWhatWaitsAndFinishesWhatRuns() {
+    void closeReleasesPrefetchedMessagesAndWaitsForRunningListener() {
         publish("a", "b", "c");
         QueueWorker worker = work(config(), message -> goOn.await());
         soon(() -> assertThat(begun).hasSize(1));
@@ -255,7 +255,7 @@ class QueueWorkerTest extends WithRealBroker {
 
     @Test
     @Tag("slow")
-    void listenerThatOutlastsTheCloseIsInterruptedAndLosesAnAttempt() throws InterruptedException {
+    void closeTimeoutInterruptsListenerAndCountsAnAttempt() throws InterruptedException {
         publish("a");
         CountDownLatch left = new CountDownLatch(1);
         QueueWorker worker = work(config(), message -> {
@@ -297,7 +297,7 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void whatCannotWorkIsRefused() {
+    void rejectsLogGroupAndInvalidArguments() {
         client.consumer(ConsumerConfig.group("readers", TOPIC).build());
 
         assertThatThrownBy(() -> work(WorkerConfig.group("readers", TOPIC), message -> {}))

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Uses three servers that share their stored data and report the leader. The client is configured with the first two.
+ * Tests how the client routes calls to leaders. Three fake servers share the same stored data. The client is configured
+ * with the first two, which report the leader's address.
  */
 @Timeout(60)
 class RouteTest {
@@ -63,7 +64,7 @@ class RouteTest {
     }
 
     @Test
-    void streamsBeginAtTheLeader() {
+    void streamsOpenDirectlyAtLeader() {
         firstSays.leads(third.address());
         try (Producer producer = client.producer(TOPIC);
                 Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
@@ -76,7 +77,7 @@ class RouteTest {
     }
 
     @Test
-    void streamsStayWhereTheLeaderAnswers() {
+    void streamsUseBootstrapServerIfItIsLeader() {
         firstSays.leads("");
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
@@ -103,7 +104,7 @@ class RouteTest {
     }
 
     @Test
-    void leaderThatAnswersNothingIsLeftWhenAnotherLeads() {
+    void producerSwitchesFromUnresponsiveLeaderToNewLeader() {
         firstSays.leads(third.address());
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
@@ -121,7 +122,7 @@ class RouteTest {
     }
 
     @Test
-    void leaderThatCannotBeReachedIsLeftToTheOthers() {
+    void usesBootstrapServerIfLeaderIsUnreachable() {
         try (DeadAddress dead = new DeadAddress()) {
             firstSays.leads(dead.toString());
             try (Producer producer = client.producer(TOPIC)) {
@@ -132,7 +133,7 @@ class RouteTest {
     }
 
     @Test
-    void streamsGoOnElsewhereWhenTheLeaderIsGone() {
+    void streamsFallBackToBootstrapServerWhenLeaderStops() {
         firstSays.leads(third.address());
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
@@ -145,7 +146,7 @@ class RouteTest {
 
     @Test
     @Tag("slow")
-    void serverThatFallsSilentIsLeft() {
+    void switchesToNextServerWhenHeartbeatsStop() {
         firstSays.leads("");
         secondSays.leads("");
         try (Producer producer = client.producer(TOPIC)) {
@@ -158,7 +159,7 @@ class RouteTest {
     }
 
     @Test
-    void nobodyMovesWhileNobodyLeads() {
+    void streamsUseBootstrapServerWhileThereIsNoLeader() {
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
         }
@@ -166,7 +167,7 @@ class RouteTest {
     }
 
     @Test
-    void messagesGoToTheLeadersOfTheirPartitionsShards() {
+    void eachPartitionIsRoutedToItsShardLeader() {
         broker.createTopic("spread", 3);
         broker.partitionShards = List.of(1, 0, 2);
         firstSays.lead(List.of("", second.address(), third.address()));
@@ -185,7 +186,7 @@ class RouteTest {
 
     /** One server leads two shards, so the streams of both shards share one connection. */
     @Test
-    void serverThatLeadsTwoShardsAndIsGoneIsLeftByBoth() {
+    void bothShardStreamsFailOverWhenTheirSharedLeaderStops() {
         broker.createTopic("spread", 3);
         broker.partitionShards = List.of(0, 1, 2);
         firstSays.lead(List.of("", third.address(), third.address()));
@@ -207,7 +208,7 @@ class RouteTest {
         }
     }
 
-    /** Fencing a producer id in one shard must not fence the streams in another shard. */
+    /** Streams with the same producer id fence each other, so a producer's stream to each shard needs its own id. */
     @Test
     void producerHasADifferentIdInEachShard() {
         assertThat(ShardPipelines.idIn(42, 0)).isEqualTo(42);

@@ -13,7 +13,10 @@ import java.util.List;
 /** A local address at which connections are neither accepted nor refused, as if the host were down. */
 final class SilentAddress implements AutoCloseable {
 
-    /** This socket never accepts. Once its backlog is full, the kernel ignores further connection attempts. */
+    /**
+     * A socket on which {@code accept} is never called. Once its backlog is full, the kernel ignores further connection
+     * attempts.
+     */
     private final ServerSocket listening;
 
     private final List<Socket> queued = new ArrayList<>();
@@ -22,7 +25,7 @@ final class SilentAddress implements AutoCloseable {
         try {
             listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
             while (isTaken()) {
-                // Each attempt fills the backlog further.
+                // Keep connecting until the backlog is full.
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

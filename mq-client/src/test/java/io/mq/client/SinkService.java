@@ -50,7 +50,7 @@ final class SinkService implements AutoCloseable {
         server.shutdownNow();
     }
 
-    /** The frame's id, or -1 for the stream's first message. */
+    /** A marshaller that parses only the frame id of a request. It returns -1 for the stream's initial request. */
     private static final class FrameIds implements Marshaller<Long> {
 
         @Override

@@ -19,7 +19,7 @@ class TimedMessagesTest extends WithRealBroker {
     }
 
     @Test
-    void scheduledMessageComesWholeWhenItIsDue() {
+    void scheduledMessageIsDeliveredWithKeyAndHeadersWhenDue() {
         CompletableFuture<LeasedMessage> received = new CompletableFuture<>();
         work(config(), received::complete);
 
@@ -34,7 +34,7 @@ class TimedMessagesTest extends WithRealBroker {
     }
 
     @Test
-    void scheduledMessageIsCancelledOnce() {
+    void scheduledMessageCanBeCancelledOnlyOnce() {
         String id = producer.schedule(Message.of("reminder"), Duration.ofDays(1))
                 .join()
                 .scheduleId()
@@ -47,7 +47,7 @@ class TimedMessagesTest extends WithRealBroker {
     }
 
     @Test
-    void closeWaitsForWhatIsBeingScheduled() {
+    void closeWaitsForPendingScheduleRequests() {
         CompletableFuture<Scheduled> past =
                 producer.schedule(Message.of("a"), Instant.now().minus(HOUR));
         CompletableFuture<Scheduled> tooFar = producer.schedule(Message.of("b"), Duration.ofDays(400));
@@ -62,7 +62,7 @@ class TimedMessagesTest extends WithRealBroker {
     }
 
     @Test
-    void messageExpiresByItsLastTtl() {
+    void lastWithTtlCallDeterminesExpiry() {
         producer.send(Message.of("short").withTtl(HOUR).withTtl(Duration.ofMillis(1)))
                 .join();
         producer.send(Message.of("long").withTtl(HOUR)).join();
@@ -77,7 +77,7 @@ class TimedMessagesTest extends WithRealBroker {
     }
 
     @Test
-    void topicKeepsTtlAndKeepUnsettled() {
+    void alterTopicSetsTtlAndKeepUnsettled() {
         TopicSettings settings = TopicSettings.NONE.withTtl(HOUR).withKeepUnsettled(true);
 
         assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), settings).join().settings())

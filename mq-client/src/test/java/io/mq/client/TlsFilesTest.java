@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests mutual TLS configured from PEM files. All certificates are self-signed. */
 @Timeout(60)
 @Tag("slow")
-@SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
+@SuppressWarnings("deprecation") // The replacement for SelfSignedCertificate requires Bouncy Castle.
 class TlsFilesTest {
 
     private static SelfSignedCertificate server;
@@ -80,7 +80,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void clientWithTheRightFilesPublishes() throws Exception {
+    void publishesOverMutualTls() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
                 FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients())) {
             assertPublishes(
@@ -91,7 +91,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void clientWithoutACertificateIsToldOfThat() throws Exception {
+    void missingClientCertificateFailsWithCertificateAlert() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
                 FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients());
                 MqClient client = MqClient.forTarget(secure.address())
@@ -105,7 +105,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void clientWithoutTlsIsToldWhatMayBeMissing() throws Exception {
+    void plaintextConnectionErrorSuggestsTls() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
                 FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients());
                 MqClient client = MqClient.forTarget(secure.address())
@@ -122,7 +122,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void changedFilesCountForNewConnections() throws Exception {
+    void newConnectionsUseReloadedFiles() throws Exception {
         Path authorities = Files.copy(chain(unknown), directory.resolve("ca.pem"));
         Path chain = Files.copy(chain(unknown), directory.resolve("client.pem"));
         Path key = Files.copy(key(unknown), directory.resolve("client.key"));
@@ -150,7 +150,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void fileThatIsNotAsItMustBeIsNamed() throws Exception {
+    void errorNamesTheInvalidFile() throws Exception {
         Path empty = Files.createFile(directory.resolve("empty"));
         Path missing = directory.resolve("missing");
         MqClient.Builder client = MqClient.forAddress("localhost", 1);

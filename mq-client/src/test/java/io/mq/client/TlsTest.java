@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests TLS connections to a server whose certificate is issued for localhost. */
 @Timeout(60)
 @Tag("slow")
-@SuppressWarnings("deprecation") // SelfSignedCertificate's successor needs Bouncy Castle.
+@SuppressWarnings("deprecation") // The replacement for SelfSignedCertificate requires Bouncy Castle.
 class TlsTest {
 
     private static SelfSignedCertificate certificate;
@@ -92,7 +92,7 @@ class TlsTest {
 
     /** Each server's certificate is verified against its own host name, not against the first name in the list. */
     @Test
-    void serverFurtherDownTheListIsCheckedByItsOwnName() throws Exception {
+    void eachServerIsVerifiedAgainstItsOwnHostName() throws Exception {
         try (DeadAddress dead = new DeadAddress();
                 MqClient client = client(List.of(dead.toString(), server.address()), trusting())
                         .build()) {
@@ -101,7 +101,7 @@ class TlsTest {
     }
 
     @Test
-    void clientThatDoesNotTrustTheServerFailsWithTheReason() {
+    void untrustedServerCausesCertificateError() {
         try (MqClient client = client(List.of(server.address()), TlsChannelCredentials.create())
                 .deadline(Duration.ofSeconds(2))
                 .build()) {
@@ -120,7 +120,7 @@ class TlsTest {
     }
 
     @Test
-    void serverUnderAnotherNameIsNotTrusted() throws Exception {
+    void rejectsHostNameMismatch() throws Exception {
         try (MqClient client = client(List.of("127.0.0.1:" + server.port()), trusting())
                 .deadline(Duration.ofSeconds(2))
                 .build()) {

@@ -23,12 +23,12 @@ abstract class WithRealBroker {
     static final String GROUP = "senders";
     static final Duration HOUR = Duration.ofHours(1);
 
-    /** Each delivery as {@code payload#attempt}. */
+    /** The deliveries that listeners have started, each recorded as {@code payload#attempt}. */
     final List<String> begun = new CopyOnWriteArrayList<>();
 
     /**
-     * Each settlement as {@code payload STATE} or {@code payload REASON}, with a question mark if its outcome is
-     * unknown.
+     * The settlement results. A success is recorded as the payload and the new state, such as {@code a DONE}. A failure
+     * has the error reason instead, followed by "?" if the outcome is unknown, such as {@code a LEASE_LOST?}.
      */
     final List<String> settled = new CopyOnWriteArrayList<>();
 

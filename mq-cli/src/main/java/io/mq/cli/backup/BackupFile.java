@@ -55,7 +55,7 @@ public final class BackupFile {
     void write(Json head, Consumer<Sink> source) {
         stop.watch();
         try {
-            // Temporary files are created readable by their owner only, so the partial backup is private.
+            // createTempFile() makes the file readable only by its owner, so other users cannot read a partial backup.
             Path part = Files.createTempFile(path.toAbsolutePath().getParent(), "mq-backup", ".part");
             try {
                 try (OutputStream file = Files.newOutputStream(part);

@@ -34,7 +34,7 @@ final class SavedMessages {
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
-    /** The end offset of each partition whose kept messages (copies that outlive retention) have not been read yet. */
+    /** The partitions whose kept messages (see the class comment) have yet to be read, each with its end offset. */
     private final Map<Integer, Long> unvisited = new LinkedHashMap<>();
 
     private long saved;
@@ -58,8 +58,9 @@ final class SavedMessages {
     }
 
     void readInto(Sink file, StopRequest stop) {
-        // Retention may still turn log messages into kept messages. So wait for the partition's first log message, and
-        // only then read the kept messages below its offset.
+        // Retention keeps running during the backup, so a message may move from the log to the kept messages at any
+        // time. To miss none, wait until the first message arrives from a partition's log. Then save the kept messages
+        // with lower offsets, followed by that first message.
         Sink log = message -> {
             if (unvisited.remove(message.partition()) != null) {
                 readKept(message.partition(), message.offset(), file, stop);

@@ -28,8 +28,8 @@ public record BackupCommand(CliInvocation call) {
             @Option(names = "--skip-damaged", description = "Skip and report damaged messages instead of failing.")
                     boolean skipsDamaged) {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            // The backup is written to a temporary file and then renamed to this path. The rename would replace even a
-            // device or a symbolic link.
+            // Overwrite only regular files. The backup is written to a temporary file and renamed to this path, and the
+            // rename would replace even a device or a symbolic link.
             OptionValues.require(
                     Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS),
                     path + " is not a regular file; specify another path");

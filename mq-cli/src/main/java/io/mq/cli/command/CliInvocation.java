@@ -121,8 +121,8 @@ public final class CliInvocation {
     }
 
     /**
-     * Prompts for confirmation only if a saved context or an environment variable selected the node. In that case, the
-     * user may not realize which node is affected.
+     * Like {@code confirm}, but does nothing unless the node's address came from a saved context or an environment
+     * variable. Such an address is not on the command line, so the user may not realize which node is affected.
      */
     void confirmTarget(String action) {
         if (target.redirection().isPresent()) {

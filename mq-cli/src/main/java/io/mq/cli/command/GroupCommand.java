@@ -80,7 +80,10 @@ public record GroupCommand(CliInvocation call) {
                 description = "Maximum unsettled messages per gRPC Subscribe stream.")
         private Integer prefetch;
 
-        /** Returns whether any queue-only setting is given. The node creates a queue group in that case. */
+        /**
+         * Returns whether the user gave a setting that only queue groups have. Such a setting makes the node create a
+         * queue group.
+         */
         boolean isForQueue() {
             return !toJson().with("filter", null).with("topics", null).names().isEmpty();
         }

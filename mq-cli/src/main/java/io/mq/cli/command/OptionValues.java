@@ -52,7 +52,10 @@ public final class OptionValues {
         }
     }
 
-    /** Registers the converters. Picocli applies them only to subcommands that have already been added. */
+    /**
+     * Registers the converters. Call this after adding all subcommands, because picocli does not apply converters to
+     * subcommands that are added later.
+     */
     public static void register(CommandLine commands, Shell shell) {
         commands.registerConverter(
                         Path.class, converter(text -> shell.directory().resolve(text)))

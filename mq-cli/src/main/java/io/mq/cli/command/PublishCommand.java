@@ -155,7 +155,7 @@ public final class PublishCommand implements Runnable {
 
     private void publishInput(InputFormat format) throws IOException {
         Shell shell = call.shell();
-        // Check that the topic exists before the user types any input or any data is consumed from a pipe.
+        // Fail now if the topic does not exist, before reading any input from the user or from a pipe.
         call.rest().get(Route.of("topics", topic));
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();

@@ -25,14 +25,14 @@ final class DrainWatch {
     private final Consumer<String> notes;
 
     /**
-     * The last reason for waiting that was shown to the user. Its digits are removed, so that a reason is not shown
-     * again when only a count has changed.
+     * The last "waiting" message that was shown to the user, with its digits removed. Messages are compared without
+     * digits, so that "3 delayed" is not followed by "2 delayed".
      */
     private String shown = "";
 
     /**
-     * How long the worker had been idle when a check last found that the queue could make progress. The length of a
-     * pause is measured from this value.
+     * The worker's idle time at the last check at which the queue could still make progress. The current idle time
+     * minus this value is how long the queue has been stalled by the circuit breaker.
      */
     private Duration idleWhenMoving = Duration.ZERO;
 

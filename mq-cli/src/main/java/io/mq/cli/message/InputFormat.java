@@ -20,8 +20,8 @@ import java.util.Optional;
 public record InputFormat(InputMessage given, Encoding encoding, Optional<String> keySeparator, boolean isJson) {
 
     /**
-     * The JSON members that an input line may have. The members listed after {@code partition} are accepted but
-     * ignored, so that the output of other commands can be republished.
+     * The JSON members that an input line may have. Only the first five are used. The rest appear in the output of
+     * commands such as {@code mq consume --json}, and are accepted so that this output can be published again.
      */
     private static final List<String> MEMBERS = List.of(
             "payload",
@@ -93,8 +93,9 @@ public record InputFormat(InputMessage given, Encoding encoding, Optional<String
     }
 
     /**
-     * Returns the partition that a JSON line requests. A line with an offset was consumed from a topic, which may have
-     * had more partitions than the target topic. The partition of such a line is therefore ignored.
+     * Returns the partition that a JSON input line asks for. Returns empty if the line also has an offset, because the
+     * line is then a consumed message. Its partition number refers to the source topic and may not exist in the target
+     * topic.
      */
     private static Optional<Integer> wantedPartition(Json json) {
         if (json.has("offset") || !json.has("partition")) {

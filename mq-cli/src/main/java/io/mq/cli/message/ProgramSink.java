@@ -25,7 +25,10 @@ public final class ProgramSink implements Sink {
     /** The exit status EX_DATAERR from sysexits.h, which means that retrying the message would not help. */
     private static final int BAD_DATA = 65;
 
-    /** The exit statuses for a command that the shell cannot execute or find. Every message would fail the same way. */
+    /**
+     * The exit statuses with which sh reports that it cannot execute or find the command. They end the consumer,
+     * because every other message would fail in the same way.
+     */
     private static final Set<Integer> NOT_RUN = Set.of(126, 127);
 
     /**
@@ -41,8 +44,8 @@ public final class ProgramSink implements Sink {
     private static final int VARIABLE_CHARS_MAX = 32 << 10;
 
     /**
-     * How long to wait for a stop signal after the command fails. Ctrl-C reaches both mq and the command, and mq may
-     * notice the command's exit before it notices the signal.
+     * How long to wait after the command fails, to see whether Ctrl-C caused the failure. Ctrl-C signals both mq and
+     * the command, and mq may see the command exit before its own signal arrives.
      */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(200);
 

@@ -125,7 +125,10 @@ public final class QueueReader {
         }
     }
 
-    /** Closes the worker before releasing the message. Otherwise the message would be redelivered to this worker. */
+    /**
+     * Closes the worker, and returns the exception that releases the current message when it is thrown. The worker is
+     * closed first so that the server does not redeliver the released message to it.
+     */
     private SettleException closeAndRelease() {
         opened.join().close(WORK_MAX);
         return SettleException.release();

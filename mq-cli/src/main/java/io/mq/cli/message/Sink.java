@@ -16,7 +16,9 @@ public interface Sink {
 
     default void flush() {}
 
-    /** Returns whether processing is slow enough that the reader should commit after each message and not prefetch. */
+    /**
+     * Returns whether this sink is slow per message. The reader then commits after each message and does not prefetch.
+     */
     default boolean isSlow() {
         return false;
     }

@@ -50,8 +50,8 @@ final class ErrorMessages {
     }
 
     /**
-     * The server reports the same error reason for an unexpected log group and an unexpected queue group. The metadata
-     * does not tell the two apart either.
+     * Returns the message for {@code WRONG_ACK_MODE}. The server's error does not say whether the group is a log group
+     * or a queue group, so the message covers both cases.
      */
     private static String wrongKind(String group) {
         return "group '%s' is the wrong kind (log or queue) for this command; use another group,".formatted(group)

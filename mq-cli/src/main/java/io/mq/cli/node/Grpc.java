@@ -17,7 +17,7 @@ public final class Grpc {
 
     /**
      * Returns the first line of the error message, without the leading error codes. Later lines are omitted, because
-     * they may contain the dump of a non-gRPC response.
+     * gRPC puts the whole response there if the server speaks another protocol.
      */
     public static String errorMessage(Throwable failure) {
         String text = failure.getMessage().replaceAll("(?s)^[A-Z_ ]+: |\\n.*", "");
@@ -26,7 +26,8 @@ public final class Grpc {
         }
         Json metadata = Json.empty();
         error.metadata().forEach(metadata::with);
-        // No spelling suggestions are needed, because commands look up the topic over REST first.
+        // Pass no names for spelling suggestions. Commands look up the topic over REST before they use gRPC, so a
+        // mistyped name has already been reported.
         return ErrorMessages.forReason(error.reason(), metadata, kind -> List.of())
                 .map(message -> error.isOutcomeUnknown() ? message + " (the request may have taken effect)" : message)
                 .orElse(text);

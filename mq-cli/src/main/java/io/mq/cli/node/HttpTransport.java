@@ -32,8 +32,9 @@ final class HttpTransport {
     private static final int CONNECT_MILLIS_MAX = 5000;
 
     /**
-     * Request bodies above this size are sent with {@code Expect: 100-continue}. A node that rejects a request without
-     * reading the body closes the connection. If the client were still sending, it would miss the error response.
+     * Request bodies above this size are sent with {@code Expect: 100-continue}, so that the node can reject the
+     * request before the upload starts. Otherwise the node would close the connection during the upload, and the client
+     * would never see the error response.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 64 << 10;
 

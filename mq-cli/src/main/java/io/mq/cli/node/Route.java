@@ -19,7 +19,7 @@ public record Route(String text) {
             if (name.isBlank()) {
                 throw ExitException.usageError("a name must not be empty");
             }
-            // The server would interpret "." and ".." as relative paths to another resource.
+            // Reject "." and "..", because the server would resolve them as relative paths to another resource.
             if (name.equals(".") || name.equals("..")) {
                 throw ExitException.usageError("'%s' is not a valid name".formatted(name));
             }

@@ -47,8 +47,8 @@ public class ExitException extends RuntimeException {
     }
 
     /**
-     * Creates the exception for closed output. It has no message, because readers such as {@code head} exit early on
-     * purpose.
+     * Creates the exception for a broken pipe on standard output. It has no error message, because a broken pipe is
+     * normal in a pipeline such as {@code mq consume orders | head}.
      */
     static ExitException brokenPipe() {
         return new ExitException(BROKEN_PIPE, "");

@@ -16,9 +16,9 @@ public final class Lines {
     private static final int LINE_BYTES_MAX = 256 << 20;
 
     /**
-     * How long to wait for a stop signal at end of input. Ctrl-C also kills the program that writes to the pipe,
-     * possibly in mid-line. mq may see the end of input before the signal, and must not mistake the partial line for a
-     * complete one.
+     * How long to wait at end of input, to see whether Ctrl-C caused it. Ctrl-C also kills the program that pipes into
+     * mq, possibly in the middle of a line. Without the wait, mq could see the end of input before its own signal, and
+     * treat the partial line as complete.
      */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(100);
 

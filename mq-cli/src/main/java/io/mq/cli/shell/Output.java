@@ -50,7 +50,7 @@ public final class Output {
         }
     }
 
-    /** Closes the output, to unblock a thread that is writing to a stalled reader. */
+    /** Closes the output. This wakes a thread that is blocked in a write because nothing is reading from the pipe. */
     public void abandon() {
         StopRequest.wake(channel);
     }

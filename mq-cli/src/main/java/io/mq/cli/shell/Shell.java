@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param out standard output, which is used only for data
  * @param errors standard error, which is used for all messages to the user
  * @param directory the base directory for relative paths
- * @param terminals the file descriptors that are terminals, such as {@code 012}
+ * @param terminals one digit for each standard stream that is a terminal. For example, {@code 02} means standard input
+ *     and standard error.
  */
 public record Shell(
         ReadableByteChannel in,

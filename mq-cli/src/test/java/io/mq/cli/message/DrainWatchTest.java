@@ -22,7 +22,7 @@ class DrainWatchTest {
     }
 
     @Test
-    void waitForAnotherWorkersLeaseIsExplainedOnceAndNotGivenUp() {
+    void keepsWaitingForLeasedMessagesAndPrintsEachReasonOnce() {
         assertThat(watch.isDrained(group(0, 1, ""), ofSeconds(1))).isFalse();
         assertThat(notes).isEmpty();
 
@@ -35,7 +35,7 @@ class DrainWatchTest {
     }
 
     @Test
-    void pauseThatNoWorkerCanEndIsAFailure() {
+    void failsIfQueueStaysPausedWithNoLeasedMessages() {
         assertThat(watch.isDrained(group(2_000, 1, PAUSE), ofSeconds(20))).isFalse();
         assertThat(watch.isDrained(group(2_000, 0, PAUSE), ofSeconds(31))).isFalse();
 

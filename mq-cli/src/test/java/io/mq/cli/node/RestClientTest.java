@@ -62,7 +62,7 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
-    void userSignsInOverTls() {
+    void sendsBasicCredentialsOverTls() {
         describe(secureUrl, "--ca ca.pem --user=zoë --password-file password").ok();
 
         assertThat(authorizationHeaders)
@@ -70,7 +70,7 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
-    void tokenSignsInWithoutTlsOnThisMachine() {
+    void sendsTokenToLoopbackWithoutTls() {
         describe(url, "--token-file token").ok();
 
         assertThat(authorizationHeaders).containsExactly("Bearer mq_secret");
@@ -91,7 +91,10 @@ class RestClientTest extends WithRecordingNode {
         assertThat(requests).isEmpty();
     }
 
-    /** Uses 0.0.0.0, which refers to the test's own server but which the CLI does not treat as loopback. */
+    /**
+     * The address 0.0.0.0 stands in for a remote host. The CLI does not treat it as loopback, but a request sent by
+     * mistake would still reach only the test's own server.
+     */
     @Test
     void secretsAreNotSentToOtherMachinesInPlainText() {
         assertThat(describe(url.replace("127.0.0.1", "0.0.0.0"), "--token-file token")
@@ -110,13 +113,13 @@ class RestClientTest extends WithRecordingNode {
         "http://127.0.0.1.example.com, false",
         "http://localhost.example.com, false"
     })
-    void onlyTlsAndThisMachineArePrivate(URI address, boolean isPrivate) {
+    void onlyTlsAndLoopbackAddressesArePrivate(URI address, boolean isPrivate) {
         assertThat(Target.isPrivate(address)).isEqualTo(isPrivate);
     }
 
     @ParameterizedTest
     @CsvSource({"n1, http://n1:8080", "n1:81, http://n1:81", "[::1], http://[::1]:8080", "https://n1/, https://n1"})
-    void addressMayBeShort(String typed, URI address) {
+    void addressMayOmitSchemeAndPort(String typed, URI address) {
         assertThat(Target.address(typed)).isEqualTo(address);
     }
 
@@ -134,13 +137,13 @@ class RestClientTest extends WithRecordingNode {
         "--user=zoë --token-file token, not both",
         "--user zoë:secret, contain a colon"
     })
-    void wrongSignInIsRefusedWithoutItsSecret(String options, String reason) {
+    void rejectsInvalidCredentialOptionsWithoutPrintingSecret(String options, String reason) {
         assertThat(describe(secureUrl, options).failed(2)).contains(reason).doesNotContain("secret");
         assertThat(requests).isEmpty();
     }
 
     @Test
-    void listHasAllPages() {
+    void listFetchesAllPages() {
         responder = request -> request.endsWith("pageToken=a%2B")
                 ? "{\"topics\": [{\"name\": \"b\"}]}"
                 : "{\"topics\": [{\"name\": \"a\"}], \"nextPageToken\": \"a+\"}";
@@ -149,7 +152,7 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
-    void addressThatSpeaksNoHttpIsNamedAsSuch() throws IOException {
+    void reportsNonHttpResponseInOneLine() throws IOException {
         try (ServerSocket grpc = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> answer = CompletableFuture.runAsync(() -> answerWithBinary(grpc));
 

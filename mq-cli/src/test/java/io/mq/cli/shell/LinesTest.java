@@ -43,7 +43,7 @@ class LinesTest {
     }
 
     @Test
-    void lineThatASignalHasCutShortIsNoLine() {
+    void partialLineIsDiscardedAfterStopSignal() {
         InputStream dying = new ByteArrayInputStream("half a li".getBytes(UTF_8)) {
             @Override
             public synchronized int read(byte[] into, int from, int length) {

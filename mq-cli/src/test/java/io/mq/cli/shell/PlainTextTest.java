@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class PlainTextTest {
 
     @Test
-    void jsonOfEveryCharacterIsHarmlessAndMeansTheSame() {
+    void escapedJsonHasNoControlCharactersAndParsesToSameText() {
         String all = IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
                 .mapToObj(Character::toString)
                 .collect(Collectors.joining());
@@ -22,14 +22,14 @@ class PlainTextTest {
     }
 
     @Test
-    void ordinaryTextStays() {
+    void ordinaryTextIsNotEscaped() {
         String text = "Zoë 注文 👩\u200d🔧 C:\\dir <b> =SUM(A1)";
 
         assertThat(PlainText.line(text)).isEqualTo(text);
     }
 
     @Test
-    void previewSpellsOutBytesAndCutsBetweenCharacters() {
+    void previewEscapesInvalidBytesAndTruncatesAtCharacterBoundary() {
         assertThat(PlainText.preview(new byte[] {'a', (byte) 0x9b}, 10)).isEqualTo("a\\x9b");
         assertThat(PlainText.preview("ééé".getBytes(UTF_8), 3)).isEqualTo("é… (6 bytes)");
     }

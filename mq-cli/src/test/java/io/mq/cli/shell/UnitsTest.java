@@ -12,19 +12,19 @@ class UnitsTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, 0 B", "1kB, 1000, 1000 B", "1536k, 1572864, 1.5 MiB", "2 GiB, 2147483648, 2.0 GiB"})
-    void sizesAreReadAndShown(String typed, long bytes, String shown) {
+    void parsesAndFormatsSizes(String typed, long bytes, String shown) {
         assertThat(Units.parseSize(typed)).isEqualTo(bytes);
         assertThat(Units.size(bytes)).isEqualTo(shown);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1,000", "1.5G", "-1", "99999999999T"})
-    void doubtfulSizeIsRefused(String typed) {
+    void rejectsInvalidSize(String typed) {
         assertThatThrownBy(() -> Units.parseSize(typed)).hasMessageContaining(typed);
     }
 
     @Test
-    void timeCountsInItsZone() {
+    void parseTimeAppliesZoneOffset() {
         assertThat(Units.parseTime("2026-01-31 13:00+01:00")).isEqualTo("2026-01-31T12:00:00Z");
     }
 }

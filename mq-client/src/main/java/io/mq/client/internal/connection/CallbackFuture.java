@@ -6,16 +6,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future that is completed on a callback thread, and that a callback can wait for without deadlocking.
+ * The type of future that the client returns to the application. It normally completes on a callback thread, but a
+ * callback can still block on it without deadlocking.
  *
- * <p>The task that completes the future may be queued behind the callback that is waiting for it. To avoid that
- * deadlock, a waiting callback waits only until the event loop has the result, and then completes the future itself.
- * Dependent stages behave the same way.
+ * <p>Suppose that a send callback calls {@code producer.send(m).join()}. The task that would complete the new future is
+ * queued behind the running callback, so a plain future would never complete. In a callback, {@code join} and
+ * {@code get} therefore wait only until the event loop has the result, and then complete the future in the calling
+ * thread. Derived futures, such as those from {@code thenApply}, do the same.
  */
 public abstract class CallbackFuture<T> extends CompletableFuture<T> {
 
     /**
-     * Returns a future that the event loop completes when a result may be available for {@link #completeIfResolved}.
+     * Returns an internal future that signals when to call {@link #completeIfResolved}. The event loop completes the
+     * internal future when the operation's result may be available.
      */
     public abstract CompletableFuture<?> resolved();
 
@@ -23,7 +26,8 @@ public abstract class CallbackFuture<T> extends CompletableFuture<T> {
     public abstract void completeIfResolved();
 
     /**
-     * Returns the future that the client originally returned. For a dependent stage, that is the start of its chain.
+     * Returns the future that the client returned to the application. For example, the root of {@code f.thenApply(g)}
+     * is {@code f}.
      */
     CallbackFuture<?> root() {
         return this;

@@ -29,7 +29,7 @@ public final class Callbacks {
 
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
 
-    /** Null if the application supplies the executor. */
+    /** The client's own callback thread pool, or null if the application supplied an executor. */
     private final ExecutorService pool;
 
     private final Executor executor;

@@ -48,7 +48,7 @@ public final class Channels {
     synchronized void giveBack(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared == null || shared.channel != channel) {
-            // Another route has already found this shared channel broken and closed it.
+            // There is nothing to release, because another user of this channel has already closed it as broken.
             return;
         }
         if (--shared.users == 0) {

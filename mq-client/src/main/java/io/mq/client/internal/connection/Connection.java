@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
  * @param any the bootstrap channel, connected to whichever configured server is reachable
  * @param routes the routes to the leaders of all shards
  * @param route the route that calls made through this connection use
- * @param watch discovers the leaders. It starts with the client's first stream. Unary calls do not need it, because any
- *     server forwards them to the leader.
+ * @param watch discovers the shard leaders. Discovery starts only when the client opens its first stream, because unary
+ *     calls can go to any server, which forwards them to the leader.
  * @param deadline the timeout for a unary call, and for the first response on a stream
  */
 public record Connection(
@@ -61,7 +61,8 @@ public record Connection(
     }
 
     /**
-     * Makes the channel connect immediately. The caller has its own backoff, so gRPC's backoff would only add delay.
+     * Resets gRPC's reconnect backoff, so that the bootstrap channel tries to connect immediately. Callers have their
+     * own backoff between attempts, so gRPC's would only add delay.
      */
     public void wake() {
         any.resetConnectBackoff();

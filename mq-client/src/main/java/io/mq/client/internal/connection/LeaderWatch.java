@@ -23,14 +23,14 @@ import java.util.Set;
 public final class LeaderWatch {
 
     /**
-     * The server announces how often it sends leader updates. It counts as unresponsive after this many of those
-     * intervals without a message.
+     * The server counts as unresponsive after this many heartbeat intervals without a leader update. Each update states
+     * the length of the interval.
      */
     private static final int SILENCE_FACTOR = 3;
 
     /**
-     * The status codes with which a server declines to report the leaders. The watch is not retried after these codes.
-     * The client still works, because the server forwards calls to the leaders.
+     * The status codes that mean that the server does not support or permit {@code WatchLeader}, so the call is not
+     * retried. The client works without knowing the leaders, because the server forwards calls to them.
      */
     private static final Set<Code> NOT_TOLD = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
@@ -79,8 +79,8 @@ public final class LeaderWatch {
     }
 
     /**
-     * Called when the server has accepted the client's credentials on another stream. If the server rejected the
-     * watch's credentials earlier, restarts the watch, because they may be valid now.
+     * Restarts the watch if it had stopped because authentication failed. Called when another stream has opened, which
+     * shows that the client's credentials are valid now.
      */
     public void signedIn() {
         if (isRefused) {

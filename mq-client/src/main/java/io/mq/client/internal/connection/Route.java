@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the channel for calls to one leader. Calls go directly to the leader once it is known and connected. Until
- * then they use the bootstrap channel, whose server forwards them.
+ * Chooses the gRPC channel for calls to one shard leader. Once the leader is known and connected, calls use a direct
+ * channel to it. Until then they use the bootstrap channel, which is connected to any of the configured servers. That
+ * server forwards the calls to the leader.
  *
  * <p>Confined to the event loop, except for {@link #channel}.
  */
@@ -37,13 +38,14 @@ public final class Route {
     private final Map<String, Long> unreachable = new HashMap<>();
 
     /**
-     * The tasks that wait until this route first chooses between the direct channel and the bootstrap channel. Null
-     * after that choice.
+     * Tasks that will open streams as soon as this route has chosen its first channel: either the direct channel to the
+     * leader or the bootstrap channel. Null once the choice is made.
      */
     private List<Runnable> waiting = new ArrayList<>();
 
     /**
-     * The leader's address. Null until the leader is known, and empty if the bootstrap channel's server is the leader.
+     * The leader's address, or null while the leader is unknown. An empty string means that the bootstrap channel is
+     * already connected to the leader.
      */
     private String leader;
 
@@ -120,7 +122,8 @@ public final class Route {
         boolean isNew = !address.equals(leader);
         if (isNew) {
             if (direct != null) {
-                // Streams to the old leader stay open until a channel to the new leader has been chosen.
+                // Release the channel to the old leader. Its open streams keep running until use() moves them to
+                // another channel.
                 channels.giveBack(leader, drop());
             }
             leader = address;
@@ -155,7 +158,8 @@ public final class Route {
             }
             case IDLE -> {
                 if (present == channel) {
-                    // The server has closed the connection, which also ended its streams.
+                    // A channel in use becomes idle when the server closes the connection. Release the channel. Its
+                    // streams have ended too and will reconnect by themselves.
                     channels.giveBack(leader, drop());
                     return;
                 }
@@ -184,7 +188,9 @@ public final class Route {
         return old;
     }
 
-    /** Releases a direct channel that is still connecting. Open streams are closed by their owners. */
+    /**
+     * Cancels any pending connection attempt to the leader. Producers, consumers and workers close their own streams.
+     */
     void close() {
         if (direct != null && direct != present) {
             channels.giveBack(leader, drop());

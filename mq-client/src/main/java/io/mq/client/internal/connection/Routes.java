@@ -26,7 +26,8 @@ public final class Routes {
     private final List<Route> all = new ArrayList<>();
 
     /**
-     * The routes to the group coordinators, by group name. A consumer without a group uses the name of its first topic.
+     * The routes to the group coordinators, keyed by group name. For a consumer without a group, the key is the name of
+     * its first topic.
      */
     private final Map<String, Route> coordinators = new HashMap<>();
 
@@ -110,14 +111,18 @@ public final class Routes {
         String nodeId = isToldOf ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
         String address = isToldOf ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();
         if (nodeId.isEmpty()) {
-            // No leader is known. The previous leader may still be leading, so keep the streams where they are.
+            // The server knows no leader for this shard. Keep the route's current channel, because the previous leader
+            // may still be the leader.
             route.known();
         } else {
             route.leaderIs(address);
         }
     }
 
-    /** Tells all routes to stop waiting for a leader update, because no update is expected soon. */
+    /**
+     * Lets streams that are waiting for leader discovery open on their route's current channel. Called when the
+     * {@code WatchLeader} call has ended, because no leader update will arrive soon.
+     */
     void known() {
         isKnown = true;
         everyRoute().forEach(Route::known);
@@ -129,7 +134,7 @@ public final class Routes {
         everyRoute().forEach(Route::leaveAny);
     }
 
-    /** Releases the direct channels that are still connecting. Open streams are closed by their owners. */
+    /** Cancels the pending connection attempts to leaders. Producers, consumers and workers close their own streams. */
     void close() {
         everyRoute().forEach(Route::close);
     }

@@ -22,7 +22,7 @@ public final class AssignedPartition {
     /** The generation of the assignment. Commits must include it, so that the server can reject stale ones. */
     long generation;
 
-    /** The credit counter of the stream on which this partition's messages arrive. */
+    /** Tracks the flow control credit of the stream on which this partition's messages arrive. */
     CreditTracker credit;
 
     /** The batches that were received but not yet delivered to the application, in offset order. */
@@ -43,7 +43,10 @@ public final class AssignedPartition {
     /** The group's committed offset, as last known to this consumer. */
     public long committed;
 
-    /** The highest offset sent in a commit that has not failed. The server may have committed up to this offset. */
+    /**
+     * The highest offset that this consumer has asked the server to commit, excluding commits that are known to have
+     * failed. The server may have committed this offset even if no response has arrived.
+     */
     long commitAsked;
 
     /** The total size of the batches in {@link #received}. */
@@ -58,8 +61,8 @@ public final class AssignedPartition {
     boolean paused;
 
     /**
-     * Whether the buffered messages have a gap (a hole) that must be fetched again. A hole arises when the consumer
-     * drops received batches, because a batch was corrupt or the partition was paused.
+     * Whether the consumer has dropped received batches and must fetch them again. The consumer drops batches if one is
+     * corrupt, or if a paused partition buffers too much.
      */
     boolean hasHole;
 
@@ -102,15 +105,17 @@ public final class AssignedPartition {
     }
 
     /**
-     * Returns whether a new assignment continues this one, with no other owner and no seek in between. Two conditions
-     * must hold. The generation must have increased by exactly one. The offset must lie between this consumer's last
-     * confirmed commit and the highest commit that it has sent.
+     * Returns whether the consumer can keep its position when the server assigns it this partition again after a
+     * reconnect. That is safe only if the partition had no other owner and no seek in between.
+     *
+     * <p>Another owner would have raised the generation by more than one. A seek shows as a start offset outside the
+     * range that this consumer's own commits explain: from its last confirmed commit to the highest that it has sent.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
         return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitAsked);
     }
 
-    /** Skips the unreadable messages below {@code nextOffset}. */
+    /** Advances the position to {@code nextOffset}, to skip a batch with malformed records. */
     void passOver(long nextOffset) {
         processed = processed == position ? nextOffset : processed;
         position = nextOffset;
@@ -134,8 +139,8 @@ public final class AssignedPartition {
     }
 
     /**
-     * Sets the offset from which a new stream must send. This is normally the offset after the buffered batches. If the
-     * consumer has dropped received batches and left a hole, the buffer is discarded and the stream starts at
+     * Sets {@code expected} to the offset that the next read request must ask for. This is normally the offset after
+     * the buffered batches. If dropped batches must be fetched again, the buffer is cleared and reading restarts at
      * {@link #position}.
      */
     void expectRest() {

@@ -81,7 +81,8 @@ public final class Assignments {
         if (present == null || present.revoked) {
             return new AssignedPartition(name, generation, offset);
         }
-        // A seek moved the group's offset. This consumer keeps the partition, so the rebalance listener gets no event.
+        // The server assigned a partition that this consumer already owns, which means that a seek changed the group's
+        // offset. The owner is unchanged, so the rebalance listener is not notified.
         AssignedPartition moved = move(present, offset);
         moved.generation = generation;
         return moved;
@@ -98,7 +99,10 @@ public final class Assignments {
         });
     }
 
-    /** Suspends all partitions after the stream was lost. Their positions are kept in case they are assigned again. */
+    /**
+     * Suspends all partitions, because the stream was lost. Their buffered batches are dropped, but their positions are
+     * kept, so that reading can resume if the server assigns the partitions to this consumer again.
+     */
     void suspend() {
         lock.change(() -> {
             for (AssignedPartition partition : assigned.values()) {
@@ -124,7 +128,10 @@ public final class Assignments {
         }));
     }
 
-    /** Declares all suspended partitions lost, because the server did not assign them again, and returns them. */
+    /**
+     * Reports all suspended partitions as lost, and returns them. Called when it is clear that the server has not
+     * assigned them to this consumer again.
+     */
     List<AssignedPartition> giveUpSuspended() {
         List<AssignedPartition> lost = new ArrayList<>();
         if (lock.get(suspended::isEmpty)) {
@@ -205,7 +212,7 @@ public final class Assignments {
     /**
      * Pauses or resumes a partition.
      *
-     * @return true if the partition was resumed and has a hole: batches that the consumer dropped and must fetch again
+     * @return true if the partition was resumed, and the caller must refetch batches that the consumer has dropped
      */
     public boolean setPaused(TopicPartition name, boolean paused) {
         boolean[] hole = new boolean[1];
@@ -251,7 +258,7 @@ public final class Assignments {
 
     // ---- lookups
 
-    /** Returns the partition's assignment on the open stream, or null. The caller must hold the lock. */
+    /** Returns the partition's assignment, or null if it is unassigned or suspended. The caller must hold the lock. */
     AssignedPartition assigned(TopicPartition name) {
         return assigned.get(name);
     }

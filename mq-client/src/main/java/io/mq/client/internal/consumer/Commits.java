@@ -63,7 +63,8 @@ final class Commits {
     }
 
     /**
-     * Returns the partition's commits that must be resent on {@code stream}, after updating them to the new generation.
+     * Returns the partition's pending commits that have not been sent on {@code stream}, for the caller to resend. Also
+     * sets their generation to {@code generation}.
      */
     List<Pending> continued(TopicPartition partition, long generation, ConsumeCall stream) {
         List<Pending> continued = notSentOn(partition, stream);

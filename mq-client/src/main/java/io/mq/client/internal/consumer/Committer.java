@@ -28,8 +28,9 @@ public final class Committer {
         ConsumeCall of(TopicPartition partition);
 
         /**
-         * Returns whether a commit for the partition can be sent, now or later. That requires a stream that is open, or
-         * that will open without changing the partition's generation.
+         * Returns whether it is worth starting a commit for the partition now. This is true if the partition's stream
+         * is open. It is also true while a per-shard stream reconnects: the partition keeps its generation, so the
+         * commit can be sent afterwards.
          */
         boolean takeCommitsOf(TopicPartition partition);
     }
@@ -141,7 +142,9 @@ public final class Committer {
         commits.continued(partition, generation, streams.of(partition)).forEach(this::send);
     }
 
-    /** Resends the pending commits after the partition got a new stream under the same generation. */
+    /**
+     * Resends the partition's pending commits after its per-shard stream has reconnected. The generation is unchanged.
+     */
     void sendAgain(TopicPartition partition) {
         commits.notSentOn(partition, streams.of(partition)).forEach(this::send);
     }

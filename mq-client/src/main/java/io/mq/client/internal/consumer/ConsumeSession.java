@@ -62,14 +62,17 @@ public final class ConsumeSession
     /** The revoked partitions that will be released as soon as their pending commits have completed. */
     private final Set<AssignedPartition> toRelease = new HashSet<>();
 
-    /** Completes when the last pending commit has completed during close. Null until {@link #settle} is called. */
+    /**
+     * Lets a closing consumer wait for its commits: completes when none are pending. Null until {@link #settle} is
+     * called.
+     */
     private CompletableFuture<Void> ending;
 
     private Optional<String> consumerId;
 
     /**
-     * Whether this consumer has no group and has reconnected. A stream has only one start offset, so the new stream
-     * requests the lowest of the partitions' positions.
+     * Whether the current stream is a reconnect of a consumer without a group. A stream has one start offset for all
+     * partitions, so such a consumer requests the lowest of its positions and skips the messages it already delivered.
      */
     private boolean wentOnAlone;
 
@@ -155,7 +158,8 @@ public final class ConsumeSession
                         .min();
         wentOnAlone = lowest.isPresent();
         if (wentOnAlone && hasShardStreams) {
-            // Per-shard streams request their own offsets, so this position applies only to newly added partitions.
+            // Each per-shard stream resumes its partitions at their own offsets. The position returned here affects
+            // only partitions that were added to the topic in the meantime, and those must be read from the start.
             return StartFrom.earliest().toProto();
         }
         return lowest.isPresent()
@@ -181,7 +185,7 @@ public final class ConsumeSession
             case REVOKED -> revoked(response.getRevoked());
             case COMMITTED -> committer.answered(response.getCommitted());
             case HEARTBEAT -> heartbeat();
-            // BATCHES never reaches this switch, because batches are kept as raw bytes. Unknown responses are ignored.
+            // Batches were handled above, and only queue workers get LEASED and SETTLED. Unknown responses are ignored.
             case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
@@ -207,9 +211,12 @@ public final class ConsumeSession
     }
 
     /**
-     * Returns whether this consumer may have fenced itself. That happens when a call that it abandoned reaches the
-     * server after the replacement call. If the server generated the consumer id, no other consumer uses the id, so
-     * there is no other possible cause.
+     * Returns whether a {@code MEMBER_FENCED} error may have been caused by this consumer itself, so that it should
+     * reconnect instead of stopping.
+     *
+     * <p>For example, the consumer abandons call A and opens call B. If A then reaches the server late, it fences B,
+     * because both have the same consumer id. With a server-generated id this is the only possible cause, because no
+     * other consumer uses that id.
      */
     private boolean mayHaveFencedItself(MqException why) {
         return why.reason().equals(Reasons.MEMBER_FENCED)
@@ -224,7 +231,7 @@ public final class ConsumeSession
         stream.restart(why);
     }
 
-    /** Asks the server to resend the batches that this consumer received but dropped (the holes). */
+    /** Asks the server to resend the batches that the consumer dropped because of corruption or a paused partition. */
     public void fillHoles(String why) {
         if (hasShardStreams) {
             shardStreams.fillHoles();
@@ -242,9 +249,9 @@ public final class ConsumeSession
     }
 
     /**
-     * Returns false for a {@code Join} call, which may keep going through a forwarding node. That call carries no
-     * messages, so a direct connection gains little. Restarting the call would make the group coordinator reassign the
-     * partitions.
+     * A consumer with per-shard streams does not restart its {@code Join} call just to connect directly to the group
+     * coordinator. That call carries no messages, so forwarding it through another node costs little, whereas a restart
+     * would cause a rebalance.
      */
     @Override
     public boolean mindsDetours() {
@@ -258,8 +265,8 @@ public final class ConsumeSession
     }
 
     /**
-     * Schedules a progress report after a per-shard stream has received messages. The group coordinator needs the
-     * reports to show each member's position.
+     * Schedules a report of the partition's position to the group coordinator. The coordinator shows each member's
+     * position, but cannot observe it, because messages on per-shard streams bypass the coordinator.
      */
     void progressed(TopicPartition partition) {
         if (config.group().isPresent() && untold.add(partition) && untold.size() == 1) {
@@ -299,8 +306,9 @@ public final class ConsumeSession
         }
         committer.lost(partition);
         if (config.group().isPresent() && !config.start().equals(StartFrom.earliest())) {
-            // Commit the start offset, because a 0.2.0 server does not store it. Otherwise a reconnect would resolve
-            // "latest" again and skip messages.
+            // Commit the start offset right away, because version 0.2.0 of the server does not store it. Otherwise a
+            // consumer that starts at "latest" would jump to the end of the partition again after a reconnect, and miss
+            // messages.
             assignments.find(partition).ifPresent(fresh -> {
                 CompletableFuture<Long> unused = committer.commit(fresh, assigned.getOffset());
             });
@@ -328,8 +336,8 @@ public final class ConsumeSession
     // ---- releasing partitions
 
     /**
-     * Releases a revoked partition that the application has finished with, as soon as its pending commits have
-     * completed.
+     * Hands a revoked partition back to the server as soon as the partition's pending commits have completed. Called
+     * when the application has finished with the partition.
      */
     void release(AssignedPartition partition) {
         assignments.forget(partition);
@@ -369,8 +377,9 @@ public final class ConsumeSession
     }
 
     /**
-     * Frees the credit that the buffered batches of paused partitions use up, so that active partitions do not stall.
-     * Applies to the stream that carries the given partition. Thread-safe.
+     * Keeps paused partitions from stalling the other partitions on the same stream, with which they share credit. If
+     * the paused partitions buffer too much, drops their batches and returns the credit to the server. Called after
+     * {@code partition} is paused or resumed. Thread-safe.
      */
     public void makeRoomBeside(TopicPartition partition) {
         buffer.makeRoomBeside(partition);

@@ -54,9 +54,9 @@ final class CreditTracker {
     }
 
     /**
-     * Returns whether paused partitions may buffer this many messages and bytes. The limit is a quarter of the credit
-     * window. The consumer grants new credit only after half of the window is consumed, so more than half must remain
-     * for the active partitions.
+     * Returns whether the stream's paused partitions may together buffer this many messages and bytes. They are limited
+     * to a quarter of the credit window. If they held half of it, the stream would stall, because new credit is granted
+     * only after more than half of the window has been consumed.
      */
     boolean canSpare(long keptMessages, long keptBytes) {
         return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
@@ -91,8 +91,9 @@ final class CreditTracker {
     }
 
     /**
-     * Converts the counts into a credit grant. A batch larger than the credit window can make a count negative. That
-     * deficit is subtracted from the next grant.
+     * Returns a credit grant for the consumed messages and bytes, and resets the counters. A counter can be negative if
+     * a batch larger than the credit window was still buffered when the stream opened. A negative counter is not reset,
+     * so it reduces the next grant.
      */
     private Credit give() {
         Credit credit = Credit.newBuilder()

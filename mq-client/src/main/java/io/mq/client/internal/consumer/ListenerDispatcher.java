@@ -26,7 +26,10 @@ public final class ListenerDispatcher {
     /** The maximum number of messages delivered from one partition before the thread moves on to another partition. */
     private static final int MESSAGES_AT_A_TIME = 500;
 
-    /** A partition yields its thread after this time, so that a slow listener does not starve other partitions. */
+    /**
+     * How long a thread delivers one partition's messages before it moves on to another partition. The limit keeps a
+     * slow listener from starving the other partitions.
+     */
     private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);

@@ -20,7 +20,7 @@ public final class ListenerScheduler {
 
     private final Map<TopicPartition, AssignedPartition> running = new HashMap<>();
 
-    /** The rebalance events that wait for their partition's listener to return. */
+    /** Rebalance events that are held back because the message listener is still running for their partition. */
     private final List<AssignmentEvent> deferred = new ArrayList<>();
 
     public ListenerScheduler(ConsumerLock lock, Assignments assignments, ReadyPartitions readyQueue) {

@@ -59,8 +59,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Returns the assignment to which batches starting at {@code fromOffset} belong. If that offset shows that a seek
-     * has taken effect, replaces the assignment with a new one.
+     * Detects whether the batches that start at {@code fromOffset} are the first ones after a seek. If so, replaces the
+     * partition's assignment with one that starts at that offset. Returns the assignment to add the batches to.
      */
     private AssignedPartition atItsPlace(AssignedPartition partition, long fromOffset) {
         boolean isMoved = partition.soughtAway ? fromOffset == partition.position : fromOffset < partition.expected;
@@ -68,9 +68,9 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Returns whether the incoming batches must be dropped. If so, marks the partition as having a hole, which is a gap
-     * to fetch again later. Batches are dropped if the partition already has a hole, or if paused partitions would use
-     * up too much of the stream's credit.
+     * Returns whether the incoming batches must be dropped, and if so marks the partition for a refetch. There are two
+     * reasons to drop them. Earlier batches may have been dropped, so that these would be delivered out of order. Or
+     * the partition may be paused, and buffering more would use up too much of the stream's credit.
      */
     private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
         boolean isTooMuch = partition.hasHole
@@ -80,7 +80,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Returns whether a stream's paused partitions may keep their buffered batches plus the given additional amount.
+     * Returns whether the stream's paused partitions would stay within their credit limit if they buffered this much
+     * more.
      */
     private boolean mayPausedKeep(CreditTracker credit, long moreMessages, long moreBytes) {
         List<AssignedPartition> paused =
@@ -101,8 +102,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Drops the buffered batches of paused partitions, if active partitions on the same stream as {@code name} need the
-     * credit.
+     * Drops the buffered batches of paused partitions if they use up credit that active partitions need. Considers only
+     * the partitions on the stream that carries the partition {@code name}.
      */
     void makeRoomBeside(TopicPartition name) {
         lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
@@ -178,7 +179,7 @@ public final class ReceiveBuffer {
             partition.receivedBytes -= received.sizeInBytes();
             partition.receivedMessages -= received.count();
             partition.credit.take(received);
-            // Skip batches that end below the position. They were already delivered before a reconnect.
+            // After a reconnect, the server may resend batches that the application has already received. Skip those.
             if (received.nextOffset() > partition.position) {
                 return new Next(null, received, partition.position);
             }
@@ -191,7 +192,7 @@ public final class ReceiveBuffer {
         try {
             return ConsumedBatch.open(partition.partition, next.received(), next.position());
         } catch (MqException e) {
-            // Drop the later batches too, so that they are not delivered before this batch has been fetched again.
+            // The batch is corrupt and will be fetched again. Drop the later batches too, to keep delivery in order.
             lock.run(() -> {
                 partition.credit.takeInVain(partition);
                 partition.hasHole = true;

@@ -40,8 +40,8 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
     private final Set<TopicPartition> partitions = new HashSet<>();
 
     /**
-     * The number of read requests per partition that the server has not confirmed yet. Until the confirmation arrives,
-     * incoming batches belong to an earlier request and are dropped.
+     * The number of unconfirmed read requests for each partition. A read request tells the server from which offset to
+     * send. Batches that arrive before the confirmation were sent for an earlier request, so they are dropped.
      */
     private final Map<TopicPartition, Integer> unanswered = new HashMap<>();
 
@@ -87,10 +87,7 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         });
     }
 
-    /**
-     * Asks the leader to resend the batches that this consumer received but dropped (the holes), in all partitions of
-     * this stream.
-     */
+    /** Asks the leader to resend the batches that the consumer dropped because of corruption or a paused partition. */
     void fillHoles() {
         if (stream.isOpen()) {
             reading().stream()

@@ -34,7 +34,10 @@ final class ShardStreams {
     private final Map<Integer, ShardStream> byShard = new ConcurrentHashMap<>();
     private final Map<TopicPartition, ShardStream> byPartition = new HashMap<>();
 
-    /** The partitions that an earlier group coordinator assigned and the current coordinator has not confirmed yet. */
+    /**
+     * The partitions that this consumer owned before it rejoined the group, and that the group coordinator has not yet
+     * assigned to it again.
+     */
     private final Set<TopicPartition> unconfirmed = new HashSet<>();
 
     /** The group coordinator's latest response to a join. Null before the first join and after {@link #closeAll}. */
@@ -98,8 +101,9 @@ final class ShardStreams {
                     .setConsumerId(membership.getConsumerId())
                     .setShard(shard)
                     .build();
-            // Divide the credit among the shards. The group coordinator's shard count may be too low, because the
-            // topics may have gained partitions in other shards since the join.
+            // Divide the consumer's credit equally among its per-shard streams. The coordinator reported the number of
+            // shards when the consumer joined. Use the actual number of streams if that is higher, because partitions
+            // may have been added in other shards since then.
             int shares = Math.max(membership.getShards(), byShard.size() + 1);
             shardStream = new ShardStream(
                     consumer, connection.forShard(shard), init, new CreditTracker(config, consumer.lock(), shares));
@@ -133,7 +137,10 @@ final class ShardStreams {
         giveCredit();
     }
 
-    /** Removes a partition unless it was assigned again. Closes its shard's stream if that has no other partitions. */
+    /**
+     * Removes a released or lost partition from its per-shard stream, and closes the stream if it has no partitions
+     * left. Does nothing if the partition has been assigned to this consumer again in the meantime.
+     */
     void forget(TopicPartition name) {
         ShardStream shardStream = assignments.find(name).isEmpty() ? byPartition.remove(name) : null;
         if (shardStream != null && shardStream.remove(name)) {

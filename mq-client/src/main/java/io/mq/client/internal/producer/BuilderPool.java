@@ -5,8 +5,8 @@ import io.mq.batch.Compression;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * A small pool of batch builders, so that their grown buffers can be reused. With a builder per partition, a thousand
- * partitions would each keep a batch's worth of memory.
+ * A small pool of batch builders, shared by a producer's partitions so that the builders' buffers are reused. If each
+ * partition had its own builder, a topic with 1,000 partitions would hold 1,000 batch-sized buffers.
  *
  * <p>Thread-safe.
  */

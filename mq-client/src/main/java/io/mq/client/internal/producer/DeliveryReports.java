@@ -60,8 +60,8 @@ final class DeliveryReports {
     }
 
     /**
-     * Completes {@code reported} once the callbacks of the {@code unresolved} batches, and of all batches reported
-     * earlier, have run.
+     * Completes the future {@code reported} when all outstanding send callbacks have run. These are the callbacks that
+     * are already queued, and those of the {@code unresolved} batches, which have no result yet.
      */
     void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);

@@ -26,8 +26,8 @@ final class FrameStream extends InputStream implements Drainable, KnownLength {
     private static final int DURABILITY = 4;
 
     /**
-     * The size of the tag and length at the start of a stored batch. They are skipped, because the request uses a
-     * different field number.
+     * The size of the protobuf tag and length with which an encoded batch starts. That tag is for field 1, but a
+     * publish frame holds its batch in field 3. So these bytes are skipped, and a new tag and length are written.
      */
     private static final int STORED_FRAME_BYTES = 5;
 

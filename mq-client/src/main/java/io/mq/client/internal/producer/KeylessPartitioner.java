@@ -6,18 +6,20 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses partitions for messages without a key. Partitions take turns. The more data is unacknowledged, the more bytes
- * a partition gets in one turn. At a low rate, the partition changes with every message. A burst is still spread over
- * several partitions. Under sustained load, the producer fills one batch at a time instead of one small batch per
- * partition.
+ * Chooses partitions for messages without a key. Like Kafka's sticky partitioner, it sends consecutive messages to one
+ * partition (a <em>turn</em>) before it moves on to the next partition.
+ *
+ * <p>The length of a turn grows with the producer's unacknowledged data. At a low rate, a turn is a single message. A
+ * burst is still spread over several partitions. Under sustained load, a turn fills a whole batch, which avoids many
+ * small batches.
  *
  * <p>Thread-safe. Threads that race at the end of a turn may shorten the next turn, which is harmless.
  */
 public final class KeylessPartitioner {
 
     /**
-     * In one turn, a partition gets at most the unacknowledged bytes divided by this number. A burst therefore reaches
-     * several partitions and their consumers.
+     * The partitioner moves to the next partition after at most an eighth of the producer's unacknowledged bytes. This
+     * spreads a burst over several partitions, and therefore over several consumers.
      */
     private static final int TURNS_UNCONFIRMED = 8;
 

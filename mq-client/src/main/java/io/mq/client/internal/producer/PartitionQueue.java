@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * The batches that wait to be sent to one partition: any number of full batches, followed by one open batch to which
  * messages are appended.
  *
- * <p>Thread-safe, but only the event loop removes batches. The thread that takes a batch out of {@code open} builds it
- * outside the lock, so that compression does not block appends to the next batch.
+ * <p>Thread-safe, but only the event loop removes batches. When a thread closes the open batch, that thread also builds
+ * (compresses and checksums) it. The build runs outside the lock, so that it does not block further appends.
  */
 public final class PartitionQueue {
 

@@ -10,11 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Decides which of a partition's batches is sent next, assigns sequence numbers, and handles retries.
  *
- * <p>A batch gets its sequence number when it is sent. The server accepts no gaps in the sequence, so when one batch
- * fails, all later in-flight batches fail too. The sender waits for all their results, rewinds to the sequence number
- * of the first failed batch, and resends from there. A batch that failed permanently leaves no gap, because the later
- * batches are renumbered. A batch that may have been stored keeps its number until the server confirms that it was not
- * stored.
+ * <p>A batch gets its sequence number when it is sent, and the server accepts no gaps in the sequence. Suppose that
+ * batches A, B and C are in flight and B fails. The server then rejects C too. The sender waits for all three results,
+ * and resends B and C starting at B's sequence number. If B failed permanently, only C is resent, and it takes over B's
+ * number so that no gap remains.
+ *
+ * <p>If it is unknown whether a batch was stored, the batch keeps its number so that the server can detect a duplicate.
+ * It is renumbered only after the server confirms that it was not stored.
  *
  * <p>Confined to the event loop, except for {@link #markWoken} and {@link #queue}.
  */
@@ -90,9 +92,9 @@ public final class PartitionSender {
     }
 
     /**
-     * Removes and returns the next batch to send, or null if nothing can be sent now. A partly filled batch is sent
-     * only if the partition has no batch in flight. Waiting longer would make batches larger, but reduces throughput
-     * with 1,000 partitions.
+     * Removes and returns the next batch to send, or null if nothing can be sent now. A partly filled batch is held
+     * back only while this partition has a batch in flight. Holding it back for longer would give larger batches, but
+     * lowers the throughput of a topic with 1,000 partitions.
      */
     PendingBatch next() {
         if (failure != null || pausing || inFlight.size() >= inFlightMax) {
@@ -211,9 +213,10 @@ public final class PartitionSender {
     }
 
     /**
-     * Adopts the next sequence number that the server expects. Called after a new stream has fenced the earlier
-     * streams. Batches below that number were stored and keep their numbers. All other batches were not stored and will
-     * be renumbered.
+     * Resynchronizes the sequence numbers after a new stream has opened and fenced the earlier streams.
+     * {@code serverNext} is the next sequence number that the server expects. Batches that were sent with lower numbers
+     * are stored, so they keep their numbers. The remaining batches are not stored, and get new numbers when they are
+     * resent.
      */
     void resume(int serverNext) {
         boolean stored = true;

@@ -52,7 +52,10 @@ final class PendingBatch {
     /** Whether the batch may have been stored: it was sent, and the server has not reported a definite failure. */
     boolean uncertain;
 
-    /** Whether the batch is known to be stored although its result was lost. It is resent only to learn its offset. */
+    /**
+     * Whether the server is known to have stored this batch, although the response was lost. The batch is still resent,
+     * because the server's response to the duplicate contains the batch's offset.
+     */
     boolean knownStored;
 
     /** Whether the latest attempt has received a failure result, so the batch is waiting to be resent. */

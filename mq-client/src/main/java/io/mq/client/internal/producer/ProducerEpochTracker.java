@@ -6,9 +6,12 @@ import io.mq.proto.PublishStreamInit;
 import java.util.OptionalInt;
 
 /**
- * Tracks the epoch of an idempotent producer. Each stream starts a new epoch, and names the epoch that it expects to
- * replace. Without that check, an abandoned stream that another node forwards late could fence the producer's newer
- * stream.
+ * Tracks the epoch of an idempotent producer. Opening a stream increments the epoch, which fences the producer's
+ * earlier streams.
+ *
+ * <p>The increment is a compare-and-set: the request contains the latest epoch that the producer knows, and the server
+ * rejects the request if the epoch has changed. Otherwise an abandoned request that reaches the leader late could fence
+ * the stream that the producer is now using.
  *
  * <p>Confined to the event loop.
  */
@@ -16,24 +19,27 @@ final class ProducerEpochTracker {
 
     private static final String EPOCH = "epoch";
 
-    /** The latest known epoch. If empty, the next stream replaces the current epoch unconditionally. */
+    /** The latest known epoch. If it is empty, the server opens the next stream without checking the epoch. */
     private OptionalInt latest;
 
-    /** The number of streams that have tried to replace the latest epoch. At most one of them can succeed. */
+    /**
+     * The number of attempts to open a stream since {@code latest} was set. They all expect the same epoch, so at most
+     * one of them can succeed.
+     */
     private int attempts;
 
     private ProducerEpochTracker(OptionalInt latest) {
         this.latest = latest;
     }
 
-    /** Creates the state for a new, random producer id. */
+    /** Creates a tracker for a randomly generated producer id. Such an id is unused, so its epoch is 0. */
     static ProducerEpochTracker ofNewNumber() {
         return new ProducerEpochTracker(OptionalInt.of(0));
     }
 
     /**
-     * Creates the state for an id that the application chose. The first stream fences any producer that still uses the
-     * id.
+     * Creates a tracker for a producer id that the application chose. The id's epoch is unknown, so the first stream
+     * skips the epoch check and fences any other producer with that id.
      */
     static ProducerEpochTracker ofGivenNumber() {
         return new ProducerEpochTracker(OptionalInt.empty());
@@ -55,8 +61,9 @@ final class ProducerEpochTracker {
     }
 
     /**
-     * Returns whether this producer was fenced by one of its own earlier attempts to open a stream. If so, adopts that
-     * attempt's epoch, so that the next attempt can succeed.
+     * Returns whether a {@code PRODUCER_FENCED} error was caused by this producer itself. That happens when an earlier
+     * attempt to open a stream incremented the epoch, but the producer never saw the response. In that case, this
+     * method adopts the new epoch so that the next attempt can succeed.
      */
     boolean isOvertaken(MqException refusal) {
         if (!refusal.reason().equals(Reasons.PRODUCER_FENCED) || latest.isEmpty() || attempts < 2) {

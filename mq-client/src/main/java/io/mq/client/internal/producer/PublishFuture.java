@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 public final class PublishFuture extends CallbackFuture<Published> implements SendCallback {
 
     /**
-     * The message's index in its batch. It is written before the volatile {@link #outcome} and read after it, so a
-     * reader never combines a new outcome with an old index.
+     * The message's index in its batch. Splitting the batch changes both this field and the volatile {@link #outcome}.
+     * This field is written first and read last, so a thread that sees the new outcome also sees the new index.
      */
     private int index;
 

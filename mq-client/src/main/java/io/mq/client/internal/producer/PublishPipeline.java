@@ -246,8 +246,8 @@ final class PublishPipeline implements PublishSession.Owner {
         if (why.reason().equals(Reasons.PRODUCER_FENCED)) {
             owner.ended(why);
         } else if (why.isOutcomeUnknown() && config.idempotent()) {
-            // Keep the batch's sequence number. Opening a new stream is the only way to learn whether the batch was
-            // stored.
+            // The batch may have been stored, so it must keep its sequence number. Open a new stream to find out: the
+            // server then reports which sequence number it expects next.
             session.restart("the server does not know whether a frame will be stored");
         } else if (why.isRetryable() || why.reason().equals(Reasons.SEQUENCE_GAP)) {
             sender.failedForNow(batch, why);

@@ -15,7 +15,10 @@ final class ReadySenders {
 
     private final ArrayDeque<PartitionSender> queue = new ArrayDeque<>();
 
-    /** The partitions that got messages from application threads, and that the event loop has not queued yet. */
+    /**
+     * Partitions to which application threads have added messages. The event loop moves them from here to
+     * {@code queue}.
+     */
     private final Queue<PartitionSender> woken = new ConcurrentLinkedQueue<>();
 
     /** Whether a call to {@link #enterWoken} is already scheduled on the event loop. */

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends a producer's scheduled messages. Each uses its own unary call, because batches on a publish stream are always
- * appended immediately.
+ * Sends a producer's scheduled messages. Each message is sent in its own unary call, because publish streams do not
+ * support delayed delivery.
  *
  * <p>Thread-safe.
  */
@@ -59,7 +59,7 @@ public final class ScheduledSends {
     public CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
         CompletableFuture<PublishResponse> call =
                 Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
-        // Derive the future from the call's future, so that a callback can wait for it without deadlocking.
+        // newIncompleteFuture() returns a CallbackFuture, on which a callback can block without deadlocking.
         CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
         CompletableFuture<Void> reported = call.handle((answer, failure) -> {
             onAnswer.run();

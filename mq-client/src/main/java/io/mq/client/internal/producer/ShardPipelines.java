@@ -11,14 +11,16 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Manages a producer's pipelines, one to the leader of each shard that holds partitions of the topic. The pipeline for
- * shard 0 always exists, and its stream provides the first mapping of partitions to shards.
+ * shard 0 always exists, because the producer needs a first stream to learn which shard holds each partition.
  *
  * <p>Confined to the event loop, except for {@link #start}, {@link #senders}, {@link #wake}, {@link #flush} and the
  * size getters.
  */
 public final class ShardPipelines implements PublishPipeline.Owner {
 
-    /** 2^64 divided by the golden ratio. Its multiples are evenly distributed over the 64-bit range. */
+    /**
+     * The increment of the SplitMix64 generator, which derives the per-shard producer ids: 2^64 over the golden ratio.
+     */
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
     private final ProducerConfig config;

@@ -56,7 +56,7 @@ public record ReceivedBatches(TopicPartition partition, long generation, long fr
 
     private static RecordBatch batch(byte[] bytes, int start, int end) {
         ByteBuffer framed = ByteBuffer.wrap(bytes, start, end - start);
-        // Later code reads header fields before it verifies the batch, so the header must be complete.
+        // Reject a truncated header now, because the consumer reads header fields before it verifies the checksums.
         if (framed.remaining() < RecordBatch.HEADER_BYTES) {
             throw new InvalidBatchException("a batch of %d bytes has no header".formatted(framed.remaining()));
         }

@@ -30,14 +30,14 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     private static final Logger LOG = System.getLogger(MqClient.class.getName());
 
     /**
-     * A warning is logged after this many consecutive failures. A normal failover logs nothing, because it ends before
-     * this many retries have been made.
+     * A warning is logged after this many consecutive failures. The number is high enough that a normal failover logs
+     * nothing.
      */
     private static final int FAILURES_LOGGED_AT = 8;
 
     /**
-     * How long after the client abandons a call that call may still reach the leader. A forwarding node holds calls
-     * back during an election, so this time is longer than an election.
+     * The longest time for which an abandoned call may still reach the leader. A node that forwards a call holds it
+     * until a leader is elected, so this time must be longer than an election takes.
      */
     private static final Duration STRAY_LIFETIME = Duration.ofSeconds(15);
 
@@ -96,8 +96,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     private long failures;
 
     /**
-     * The times at which calls were abandoned before they opened. A forwarding node may still deliver an abandoned
-     * call, even after the call that replaced it.
+     * The times at which the client cancelled calls that the server had not accepted yet. If another node was
+     * forwarding such a call, it may still reach the leader and fence the call that replaced it.
      */
     private final Queue<Long> strayNanos = new ArrayDeque<>();
 
@@ -208,8 +208,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     }
 
     /**
-     * Returns whether a recently abandoned call may have reached the server late. Returns true at most once per
-     * abandoned call.
+     * Returns whether a fencing error can be explained by a call that this stream recently abandoned, and that reached
+     * the server late. Each abandoned call explains at most one error.
      */
     public boolean tryBlameStray() {
         forgetOldStrays();

@@ -59,16 +59,16 @@ public final class Errors {
     }
 
     /**
-     * Builds the error message. For a connection failure it includes the cause, because gRPC reports the details only
-     * there.
+     * Builds the error message. For a connection failure, it appends the status's cause, because gRPC's description
+     * lacks the details.
      */
     private static String text(Status status) {
         String description = status.getDescription() == null ? "no details available" : status.getDescription();
         String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
-        // If the deadline expired while the call waited for a connection, the description quotes the last connection
-        // error.
+        // Check the description as well as the code. A call that times out while waiting for a connection has the code
+        // DEADLINE_EXCEEDED, and the connection error appears only in its description.
         boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
         boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
         return isClosed ? text + " (this can mean that the server requires TLS and the client uses plaintext)" : text;

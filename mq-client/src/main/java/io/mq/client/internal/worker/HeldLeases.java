@@ -39,7 +39,9 @@ final class HeldLeases implements Settler.Owner {
 
     private long arrived;
 
-    /** The number of the first lease received on the current stream. Lower numbers came from earlier streams. */
+    /**
+     * Leases are numbered in order of arrival. Those with a number below this one arrived before the last disconnect.
+     */
     private long firstOfStream;
 
     /**
@@ -131,8 +133,9 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Releases this message and the later messages with its key, except those that the listener has started. Otherwise
-     * they would be processed before an earlier message with that key is redelivered.
+     * Returns this message and the later messages with the same key to the server, unless the listener has already
+     * started on them. This preserves key order after a failure: the later messages must not be processed before the
+     * failed message is redelivered.
      */
     private void dropFrom(Lease first) {
         for (Lease lease = first; lease != null; lease = lease.successor) {
@@ -145,10 +148,12 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Releases the message if the listener has not started on it. The release is usually redundant, because the server
-     * has already taken the message back. It matters when the server applied the ack of the key's previous message, but
-     * refused a retry of that ack. This message is then still leased. Without the release, its lease would expire and
-     * use up an attempt.
+     * Returns the message to the server with a release, unless the listener has already started on it.
+     *
+     * <p>After a failure, the server has usually taken back the key's later messages by itself, but not always. Suppose
+     * that messages A and B have the same key. The server applies the ack of A, the response is lost, and the server
+     * rejects the retried ack. The worker sees a failure and drops B, but on the server B is still leased. Without the
+     * release, B's lease would expire and use up a delivery attempt.
      */
     private void drop(Lease lease) {
         if (lease.tryDrop()) {

@@ -32,7 +32,8 @@ final class Lease {
     final long number;
 
     /**
-     * The next message with the same key in the same response, or null. Set before any listener thread sees this lease.
+     * The lease of the next message with the same key, among the messages that arrived in one server response. Null if
+     * there is none. Set before any listener thread sees this lease.
      */
     Lease successor;
 

@@ -44,7 +44,8 @@ final class ListenerThreads {
     /**
      * Creates the thread pool.
      *
-     * @param onFinished runs when a result becomes available to {@link #takeFinished} and none was waiting before
+     * @param onFinished tells the event loop to call {@link #takeFinished}. It runs whenever the list of results
+     *     changes from empty to non-empty.
      */
     ListenerThreads(QueueListener listener, int concurrency, Runnable onFinished) {
         this.listener = listener;

@@ -24,10 +24,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost. Each partition
- * has at most one frame in flight, and collects further settlements for its next frame. This keeps the settlements of a
- * key in order across retries. Because each partition has its own frames, a leaderless shard does not delay renewals in
- * other shards.
+ * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost.
+ *
+ * <p>They are batched per partition into requests called frames. A partition has at most one frame in flight, so a
+ * retry cannot reorder the settlements of a key. Frames never mix partitions, so a shard without a leader does not
+ * delay renewals in other shards.
  *
  * <p>Confined to the event loop.
  */
@@ -37,8 +38,8 @@ final class Settler {
     private static final int FRAME_SETTLEMENTS_MAX = 1000;
 
     /**
-     * No more settlements are added to a frame of this size. Otherwise long failure reasons could push the frame over
-     * the server's size limit.
+     * The size at which a frame counts as full. Limiting the number of settlements is not enough, because long failure
+     * reasons could push a frame over the server's size limit.
      */
     private static final int FRAME_BYTES_MAX = 48 << 10;
 

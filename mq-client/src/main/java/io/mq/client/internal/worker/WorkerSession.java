@@ -26,9 +26,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The client side of the queue protocol for one worker, across reconnects.
  *
- * <p>The prefetch limit is enforced through credit instead of the protocol's {@code prefetch} field. That field does
- * not count leases from earlier streams. It would also let the server refill a closing worker with the messages that
- * the worker has just released.
+ * <p>The worker enforces its prefetch limit by granting credit. It avoids the protocol's {@code prefetch} field for two
+ * reasons. First, the server applies that field per stream, and so ignores leases that the worker still holds from
+ * before a reconnect. Second, when a closing worker releases its messages, the server would send them straight back to
+ * fill the prefetch again.
  *
  * <p>Confined to the event loop, except for methods marked as thread-safe.
  */
@@ -40,15 +41,15 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
 
     /**
-     * The renewal interval for leases from an earlier stream. The server shortens those leases to 2 s when it notices
-     * that the earlier stream has ended. The worker cannot tell when that happens, so it renews the leases more often
-     * than every 2 s.
+     * How often the worker renews leases that it received before a reconnect. When the server notices that the old
+     * stream has ended, it shortens those leases to 2 s. That can happen at any moment, so this interval must be below
+     * 2 s.
      */
     private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
 
     /**
-     * How many times per lease duration the worker checks for due renewals. A renewal is due after a third of the
-     * lease, so these checks send it before half of the lease has elapsed.
+     * How many times per lease duration the worker checks for leases to renew. For example, a 30 s lease is due for
+     * renewal after 10 s and is checked every 5 s, so it is renewed within 15 s.
      */
     private static final int CHECKS_PER_LEASE = 6;
 
@@ -107,8 +108,8 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     /**
-     * Returns false, so a worker keeps a call that another node forwards to the leader. Reconnecting directly would
-     * cancel the call, and each in-flight message would use up a delivery attempt.
+     * A worker does not restart its call just to connect directly to the leader. A restart cancels the call, which
+     * would cost every in-flight message a delivery attempt.
      */
     @Override
     public boolean mindsDetours() {
@@ -229,8 +230,9 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         silence.stop();
         renewals.cancel();
         inheritedRenewal.cancel();
-        // Cancel the call if leases remain. A half-close would release them without using an attempt, so a message that
-        // hangs every worker would never be dead-lettered.
+        // Close the call gracefully only if all leases are settled, and cancel it otherwise. After a graceful close,
+        // the server requeues unsettled messages without counting an attempt. A message that makes every listener hang
+        // would then never be dead-lettered.
         stream.close(why, leases.isEmpty());
         leases.giveUp(why);
         threads.close();
@@ -243,8 +245,8 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     /**
-     * Returns whether the worker's shutdown needs the calling thread. Such a thread must not wait for the shutdown, or
-     * it would deadlock. Thread-safe.
+     * Returns whether the caller is running in a listener or on the event loop. The worker's shutdown waits for those
+     * threads, so they would deadlock if they waited for the shutdown. Thread-safe.
      */
     public boolean needsCurrentThread() {
         return threads.isCurrent() || reports.isCurrent() || connection.loop().isCurrent();

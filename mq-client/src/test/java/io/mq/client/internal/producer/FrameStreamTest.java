@@ -33,7 +33,7 @@ class FrameStreamTest {
     }
 
     @Test
-    void bytesAreThoseOfTheMessageThatProtobufWouldMake() throws IOException {
+    void outputParsesAsPublishStreamRequest() throws IOException {
         for (long id : new long[] {0, 1, 300, Long.MAX_VALUE}) {
             PublishFrame frame = frame(id, 200, io.mq.proto.Durability.FSYNCED_VALUE);
             PublishStreamRequest request = PublishStreamRequest.parseFrom(drained(new FrameStream(frame)));
@@ -54,14 +54,14 @@ class FrameStreamTest {
     }
 
     @Test
-    void partitionIsPresentEvenIfItIsTheFirst() throws IOException {
+    void partitionZeroIsEncodedExplicitly() throws IOException {
         PublishStreamRequest request = PublishStreamRequest.parseFrom(drained(new FrameStream(frame(0, 0, 0))));
         assertThat(request.getFrame().hasPartition()).isTrue();
         assertThat(request.getFrame().getDurability()).isEqualTo(io.mq.proto.Durability.DURABILITY_UNSPECIFIED);
     }
 
     @Test
-    void readGivesTheSameBytes() throws IOException {
+    void readReturnsSameBytesAsDrainTo() throws IOException {
         PublishFrame frame = frame(300, 5, 1);
         byte[] expected = drained(new FrameStream(frame));
         FrameStream stream = new FrameStream(frame);

@@ -16,12 +16,12 @@ class KeylessPartitionerTest {
     private final KeylessPartitioner turns = new KeylessPartitioner(() -> unconfirmedBytes, () -> BATCH_BYTES);
 
     @Test
-    void messagesThatAreConfirmedOneByOneGoToEachPartitionInTurn() {
+    void usesRoundRobinUnderLightLoad() {
         assertThat(choose(7, 3)).containsExactly(0, 1, 2, 0, 1, 2, 0);
     }
 
     @Test
-    void floodFillsOneBatchAfterTheOther() {
+    void fillsOneBatchPerPartitionUnderHeavyLoad() {
         unconfirmedBytes = 1 << 20;
 
         assertThat(choose(30, 1_000))
@@ -29,7 +29,7 @@ class KeylessPartitionerTest {
     }
 
     @Test
-    void burstThatNobodyConfirmsIsSpreadOverAllPartitions() {
+    void unacknowledgedBurstIsSpreadOverAllPartitions() {
         int[] messages = new int[4];
         for (int i = 0; i < 60; i++) {
             messages[turns.choose(MESSAGE_BYTES, messages.length)]++;
@@ -41,7 +41,7 @@ class KeylessPartitionerTest {
     }
 
     @Test
-    void messageLargerThanABatchHasATurnOfItsOwn() {
+    void switchesPartitionAfterMessageAboveBatchSize() {
         unconfirmedBytes = 1 << 20;
 
         assertThat(turns.choose(5 * BATCH_BYTES, 3)).isEqualTo(0);
