@@ -24,12 +24,13 @@ public record AccessEntry(Key key, Map<String, String> fields) {
     /** @param name unique among the entries of the same type */
     public record Key(Type type, String name) {
 
-        /** The width of the checkpoint's name column. */
+        /** The maximum name length, which is the width of the name column in the checkpoint database. */
         private static final int NAME_CHARS_MAX = 250;
 
         /**
-         * Returns whether the name can be stored unchanged. A name with an unpaired surrogate cannot: the journal would
-         * store '?' in its place, so replicas would apply the command to an entry with a different name.
+         * Returns whether the name can be stored unchanged. The name must fit the length limit and contain no unpaired
+         * Unicode surrogate. The journal would store such a surrogate as '?', so replicas would apply the command to a
+         * different entry.
          */
         public boolean isStorable() {
             return name.length() <= NAME_CHARS_MAX && Packer.asStored(name).equals(name);
@@ -43,7 +44,7 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         RULE(3),
         QUOTA(4),
         TOPIC_CREATOR(5),
-        /** Since feature level 8. */
+        /** Requires feature level 8 (mq 0.4.0). */
         FILTER_SCOPE(6);
 
         private final byte number;
@@ -76,11 +77,15 @@ public record AccessEntry(Key key, Map<String, String> fields) {
     }
 
     /**
-     * Text of up to this many characters always fits into a stored field. A field's byte length is stored in 16 bits.
+     * The number of characters that always fit into a stored field. A field holds at most 65,535 bytes, and a character
+     * takes up to three bytes.
      */
     static final int TEXT_CHARS_MAX = 20_000;
 
-    /** Estimated heap size of an entry, and of each role, limit or pattern in the entry. */
+    /**
+     * The estimated heap overhead of an entry. Each role, token limit or topic pattern in the entry adds
+     * {@code ELEMENT_HEAP_BYTES}.
+     */
     private static final int ENTRY_HEAP_BYTES = 400;
 
     private static final int ELEMENT_HEAP_BYTES = 100;

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The topics to which a group's filter may be applied. These are the topics that the user who set the filter was
- * allowed to consume at that time. If that user could consume every topic, the group has no scope.
+ * The topics to which a consumer group's filter may be applied. When a user sets a filter, the scope records which
+ * topics the user may consume at that moment. No scope is stored if the user may consume every topic.
  */
 public record FilterScope(String group, TopicScope topics, Instant setAt) {
 

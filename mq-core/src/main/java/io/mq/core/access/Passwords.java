@@ -11,7 +11,10 @@ public final class Passwords {
     /** The bcrypt cost factor: the base-2 logarithm of the number of rounds. */
     private static final int COST = 10;
 
-    /** Long enough for any realistic password, while limiting how much input an attacker can make the server hash. */
+    /**
+     * The maximum password length. It fits any realistic password, and limits how much input an attacker can make the
+     * server hash.
+     */
     public static final int CHARS_MAX = 1_000;
 
     private static final Version VERSION = Version.VERSION_2B;
@@ -32,7 +35,10 @@ public final class Passwords {
                 .verified;
     }
 
-    /** Checks the password against a dummy hash, in order to take as long as {@link #matches}. */
+    /**
+     * Checks the password against a dummy hash, so that rejecting an unknown user takes as long as {@link #matches}
+     * takes for an existing user.
+     */
     public static void matchNobody(char[] password) {
         boolean unused = matches(password, NOBODY);
     }

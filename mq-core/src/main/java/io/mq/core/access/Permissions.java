@@ -39,22 +39,28 @@ public final class Permissions {
                 && isWithinLimits(operation, kind, name);
     }
 
-    /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */
+    /**
+     * Returns whether a deny rule matches the operation. A false result does not mean that the operation is allowed,
+     * because that also requires an allow rule.
+     */
     public boolean deny(Operation operation, Kind kind, String name) {
         return denial(operation, kind, name) != null;
     }
 
     /**
-     * Returns the matching deny rule, or null. A dead-letter topic holds copies of its source topic's messages, so it
-     * inherits the source topic's deny rules. An allow rule for the exact name of the dead-letter topic overrides the
-     * inherited rules.
+     * Returns the matching deny rule, or null.
+     *
+     * <p>A dead-letter topic inherits the deny rules of its source topic, because it holds copies of that topic's
+     * messages. For example, a deny rule for {@code orders} also applies to {@code orders.dlq}, unless an allow rule
+     * names {@code orders.dlq} exactly.
      */
     private AccessRule denial(Operation operation, Kind kind, String name) {
         AccessRule own = find(denying, operation, kind, name);
         if (own != null || kind != Kind.TOPIC || denying.isEmpty()) {
             return own;
         }
-        // The name has not been validated yet, so check its length to bound the recursion.
+        // Each ".dlq" suffix causes one recursive call. The name has not been validated yet, so check its length to
+        // limit the recursion depth.
         return Names.originOfDeadLetters(name)
                 .filter(origin -> origin.length() <= Names.CHARS_MAX)
                 .map(origin -> denial(operation, kind, origin))
@@ -91,8 +97,8 @@ public final class Permissions {
     }
 
     /**
-     * Returns whether the resource is visible to the caller. Any permission implies {@code describe}, unless a rule
-     * denies {@code describe}.
+     * Returns whether the caller may see the resource. Permission for any operation makes a resource visible, unless a
+     * rule explicitly denies {@code describe}.
      */
     public boolean isVisible(Kind kind, String name) {
         if (allow(Operation.DESCRIBE, kind, name)) {
@@ -113,9 +119,11 @@ public final class Permissions {
     }
 
     /**
-     * Returns sample names for testing whether an operation is allowed on at least one resource of this kind. The
-     * samples are the patterns of the allow rules and token limits. A prefix pattern keeps its trailing {@code *}, so
-     * that a rule for only some of the names under that prefix does not match the sample.
+     * Returns the name patterns of the caller's allow rules and token limits. To find out whether an operation is
+     * allowed on at least one resource, check the operation with each pattern as if it were a resource name.
+     *
+     * <p>A prefix pattern keeps its {@code *}. For example, {@code orders*} is returned instead of {@code orders}, so
+     * that a deny rule for only the topic {@code orders} does not make the whole prefix look denied.
      */
     public List<String> examples(Kind kind) {
         return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())

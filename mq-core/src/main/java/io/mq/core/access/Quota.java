@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The usage limits of a user, or of each user who has a role.
+ * The usage limits of a user or role. A role's quota applies separately to each user with that role.
  *
  * @param bounds the maximum for each kind of limit; a missing key means unlimited
  */
@@ -46,8 +46,8 @@ public record Quota(Subject subject, Map<QuotaLimit, Long> bounds) {
     }
 
     /**
-     * Combines two quotas by taking the more generous value of each limit, because an additional role should never
-     * restrict a user.
+     * Combines the quotas of two roles by taking the more generous value of each limit, because an additional role
+     * should never restrict a user.
      */
     Quota or(Quota other) {
         Map<QuotaLimit, Long> greater = new EnumMap<>(QuotaLimit.class);

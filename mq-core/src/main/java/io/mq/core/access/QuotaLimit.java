@@ -7,14 +7,16 @@ import java.util.Map;
 
 /** The kinds of limit that a {@link Quota} can set. The constant names are stored and must not change. */
 public enum QuotaLimit {
-    /** Byte rates have a minimum because a lower rate would delay a single message for minutes. */
+    /**
+     * A quota for a byte rate must be at least 1 KiB/s, because a lower rate could delay a single message for minutes.
+     */
     PUBLISH_BYTES("publishBytes", "bytes per second", 1_024),
     CONSUME_BYTES("consumeBytes", "bytes per second", 1_024),
     PUBLISH_MESSAGES("publishMessages", "messages per second", 1),
     CONSUME_MESSAGES("consumeMessages", "messages per second", 1),
     /** Open gRPC connections to one node. */
     CONNECTIONS("connections", "connections to a node", 1),
-    /** Topics that the user has created and that still exist, in the whole cluster. */
+    /** The number of existing topics that the user has created, counted across the cluster. */
     TOPICS("topics", "topics", 0);
 
     private final String field;

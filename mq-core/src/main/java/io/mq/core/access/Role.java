@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The built-in roles. Rules can extend or restrict a built-in role, and a rule for any other role name defines a custom
- * role.
+ * The built-in roles and their default permissions. Access rules can extend or restrict these permissions. A custom
+ * role needs no declaration: it exists as soon as a rule names it.
  */
 public enum Role {
     ADMIN("all topic:*", "all group:*", "all cluster"),

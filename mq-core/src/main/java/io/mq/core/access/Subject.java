@@ -8,7 +8,7 @@ import java.util.Map;
 /** The user or role that a rule or quota applies to. */
 public record Subject(Kind kind, String name) {
 
-    /** Long enough for the full distinguished name of most certificates. */
+    /** The maximum length of a user or role name. It fits the full distinguished name of most certificates. */
     private static final int CHARS_MAX = 200;
 
     public enum Kind {

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The topics that a caller may consume at one point in time. The scope stores patterns, so it also covers topics that
- * are created later. Each pattern is a name, or a prefix followed by {@code *}.
+ * A snapshot of which topics a caller may consume. It stores name patterns instead of a list of topics, so it also
+ * covers topics that are created later. Each pattern is a name, or a prefix followed by {@code *}.
  *
  * @param limits the patterns that the caller's API token is restricted to
  */

@@ -11,8 +11,8 @@ import java.util.TreeSet;
  * A user account that is stored in mq.
  *
  * @param passwordHash created by {@link Passwords}; empty for a user who signs in only with a certificate or token
- * @param origin the id of the {@code mq secure} run that created this administrator, or empty for other users. The id
- *     keeps a run from being applied twice.
+ * @param origin for an administrator created by {@code mq secure}, the id of that invocation; empty for other users. A
+ *     node compares this id to avoid importing the same administrator twice
  */
 public record User(String name, Optional<String> passwordHash, Set<String> roles, String origin) {
 
@@ -33,7 +33,7 @@ public record User(String name, Optional<String> passwordHash, Set<String> roles
                 .with(AccessEntry.of(AccessEntry.Type.USER, name, Map.of(ORIGIN, origin)));
     }
 
-    /** Creates a partial entry that contains only the given fields. */
+    /** Creates an entry for updating a user. It contains the password hash and the roles only if they are present. */
     public static AccessEntry change(String name, Optional<String> passwordHash, Optional<Set<String>> roles) {
         Map<String, String> fields = new HashMap<>();
         passwordHash.ifPresent(hash -> fields.put(PASSWORD, hash));

@@ -10,7 +10,8 @@ import io.mq.core.command.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and changes users, tokens and access rules. They are stored in the catalog shard, which every node replicates.
+ * Reads and changes users, tokens and access rules. These entries are stored in the catalog shard (shard 0), of which
+ * every node has a replica.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -27,8 +28,8 @@ public final class AccessEntries {
     }
 
     /**
-     * Returns whether filter scopes may be stored. A filter scope lists the topics to which a group's filter may be
-     * applied. Returns false until the cluster upgrade is complete, because a 0.3.0 node cannot read filter scopes.
+     * Returns whether the cluster can store {@code FilterScope} entries, which limit a group's filter to certain
+     * topics. Version 0.3.0 cannot read these entries, so the result is false until the upgrade to 0.4.0 has finished.
      */
     public boolean keepsFilterScopes() {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_4);

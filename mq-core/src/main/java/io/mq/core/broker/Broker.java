@@ -44,7 +44,8 @@ public final class Broker implements Closeable {
     private static final Logger LOG = System.getLogger(Broker.class.getName());
 
     /**
-     * Long enough for the final checkpoints on a slow disk. If they do not finish, the next start replays the journal.
+     * The time limit for closing the broker. It allows for the final checkpoints on a slow disk. A timeout loses no
+     * data, because the next start replays the journal.
      */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -125,8 +126,8 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Opens the data directory, recovers its contents and starts the broker of a cluster node. If the directory was
-     * used by a single node, its data becomes the cluster's initial state.
+     * Opens the data directory, recovers its contents and starts the broker of a cluster node. If the node previously
+     * ran without a cluster, its existing data becomes the cluster's initial state.
      */
     public static Broker open(
             BrokerConfig config, BrokerPlatform platform, CheckpointStore.Opener stores, NodeMembership membership) {
@@ -222,8 +223,8 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Returns whether all shard leaders act as group coordinators, with a group's name selecting the shard. If false,
-     * the catalog shard's leader coordinates all groups.
+     * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
+     * if the leader of the catalog shard coordinates every group.
      */
     public boolean spreadsReaders() {
         return shards.spreadsReaders();
@@ -243,8 +244,9 @@ public final class Broker implements Closeable {
     }
 
     /**
-     * Prepares for shutdown: marks the node as not ready, transfers leadership to other nodes, ends all subscriptions
-     * and long polls, and rejects new ones. Other operations keep working.
+     * Prepares for shutdown. Marks the node as not ready, transfers its shard leaderships to other nodes, and ends all
+     * subscriptions and long polls. From then on, new subscriptions are rejected and fetches no longer wait. Other
+     * operations keep working.
      */
     public void drain() {
         status.closing();

@@ -93,7 +93,7 @@ final class BrokerAssembly {
     /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
 
-    /** Null until the data of all shards has been recovered. */
+    /** Tracks the memory that metadata uses. Null until all shards have been recovered. */
     private MetadataMemory metadata;
 
     private BrokerAssembly(
@@ -107,8 +107,8 @@ final class BrokerAssembly {
         this.directory = directory;
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
-        // Count the tail cache's whole memory share as used from the start. The cache is full after a few batches, and
-        // then evicts entries to stay within that share.
+        // The tail cache (the cache of the newest batches) fills up quickly and then stays at its size limit. So charge
+        // its full size to the memory budget once, instead of tracking each entry.
         memory.account(Share.TAIL_CACHE).charge(config.memory().of(Share.TAIL_CACHE));
         this.recoveryMemory = new RecoveryMemory(config.memory().heapBytes());
         this.keyring = Keyring.of(config.masterKeys(), platform.random());
@@ -271,8 +271,9 @@ final class BrokerAssembly {
                 shards,
                 level -> membership.isEmpty() || membership.get().isKnownToAll(level),
                 config.upgradeDelay(),
-                // Encryption needs the SECURITY feature level. With a master key, raise the level without the upgrade
-                // delay, because messages would be stored unencrypted during that delay.
+                // A node with a master key cannot encrypt until the SECURITY feature level is reached. Pass that level
+                // as required, so that the upgrader skips its usual delay. Otherwise messages would be stored
+                // unencrypted during the delay.
                 keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
         Topics topics = new Topics(

@@ -33,13 +33,14 @@ public record BrokerConfig(
         MasterSecrets masterKeys) {
 
     /**
-     * The size up to which commands are batched into one Raft log entry. Below this size, the cost of an entry hardly
-     * depends on its size.
+     * Commands are batched into one Raft log entry until the entry reaches this size. Batching pays off because an
+     * entry of this size costs little more than a small entry.
      */
     private static final int ENTRY_BYTES_MAX = 1 << 20;
 
     /**
-     * The maximum number of Raft log entries in flight. At this limit, new commands are batched into the next entry.
+     * The maximum number of Raft log entries in flight. While this many are in flight, new commands wait and are
+     * batched into the next entry.
      */
     private static final int ENTRIES_IN_FLIGHT_MAX = 4;
 

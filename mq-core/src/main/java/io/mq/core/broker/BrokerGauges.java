@@ -41,8 +41,8 @@ final class BrokerGauges implements Gauges {
     private static final Logger LOG = System.getLogger(BrokerGauges.class.getName());
 
     /**
-     * The timeout for describing the cluster. It is longer than the wait for one node's response, so that an
-     * unresponsive node does not fail the whole description.
+     * How long to wait for the cluster description. Building the description queries each node with a shorter timeout,
+     * so the description arrives in time even if a node does not respond.
      */
     private static final long TIMEOUT_SECONDS = 2;
 
@@ -55,8 +55,8 @@ final class BrokerGauges implements Gauges {
     private final InstantSource clock;
 
     /**
-     * The append times of the groups' oldest unconsumed messages, as found by the previous sample. They are cached so
-     * that each timestamp is read from disk only once.
+     * Caches the append time of each group's oldest unconsumed message from one sample to the next, so that the same
+     * timestamp is not read from disk again.
      */
     private Map<Place, Long> appendTimes = Map.of();
 
@@ -145,8 +145,8 @@ final class BrokerGauges implements Gauges {
     }
 
     /**
-     * Returns the append time of the group's oldest unconsumed message. For a queue group, the time comes from the
-     * group's backlog. The backlog keeps the time even after retention has deleted the message from the log.
+     * Returns the append time of the group's oldest unconsumed message in a partition. A queue group can still hold a
+     * message that retention has deleted from the log, so the group's backlog is checked before the log.
      */
     private Optional<Long> oldestTime(String group, Topic topic, GroupPartition partition, Map<Place, Long> times) {
         Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());

@@ -127,7 +127,10 @@ public final class BrokerStatus {
         others.add(source);
     }
 
-    /** Adds a warning about a condition that may become a problem. Warnings do not affect health. */
+    /**
+     * Adds a warning for the operator about a condition that may become a problem. Warnings do not affect the health
+     * check.
+     */
     public void warn(String text) {
         warnings.add(text);
     }
@@ -181,8 +184,9 @@ public final class BrokerStatus {
     }
 
     /**
-     * Returns the feature level in effect. The level restricts this node to formats that older mq versions can read.
-     * See {@link io.mq.core.command.FeatureLevels}.
+     * Returns the current feature level, which is the version of the formats that this node writes. During an upgrade,
+     * the level stays low enough for the previous mq version to read the data. See
+     * {@link io.mq.core.command.FeatureLevels}.
      */
     public int featureLevel() {
         return shards.catalog().state().level().level();
@@ -200,7 +204,7 @@ public final class BrokerStatus {
                 .orElseThrow();
     }
 
-    /** Returns the longest time for which any shard has gone without a checkpoint. */
+    /** Returns the time since the last checkpoint. With several shards, returns the longest of their times. */
     public Duration checkpointAge() {
         return Duration.ofNanos(shards.all().stream()
                 .mapToLong(shard -> shard.data().checkpointer().ageNanos())

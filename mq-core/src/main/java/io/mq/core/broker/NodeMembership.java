@@ -21,7 +21,7 @@ public interface NodeMembership {
     /** Returns this node's name in the cluster. */
     String nodeId();
 
-    /** Receives the ids of the master keys configured on this node. The broker calls this method before any other. */
+    /** Passes the ids of this node's master keys to the clustering layer. The broker calls this method first. */
     void hasMasterKeys(Set<Long> ids);
 
     /** Returns the number of shards in the cluster. */
@@ -45,18 +45,21 @@ public interface NodeMembership {
     void opened(List<ShardData> shards) throws IOException;
 
     /**
-     * Called once, when the broker starts serving. Supplies the status and report that other nodes can request from
-     * this node.
+     * Called once, when the broker starts serving. The implementation uses the arguments to answer other nodes'
+     * requests for this node's status and statistics.
      */
     void serving(BrokerStatus status, Supplier<NodeReport> report);
 
-    /** Requests the reports of the other nodes and waits briefly for them. Nodes that do not respond are omitted. */
+    /**
+     * Requests statistics from the other nodes and waits briefly for the responses. Nodes that do not respond are
+     * omitted from the result.
+     */
     Map<String, NodeReport> reportsOfOthers();
 
     /** Returns this node's view of which node leads the given shard. */
     Leadership leadership(int shard);
 
-    /** Returns whether this node knows that the cluster has admitted it as a member. */
+    /** Returns whether this node has learned of its admission to the cluster. */
     boolean isMember();
 
     ClusterOperations operations();
@@ -70,12 +73,15 @@ public interface NodeMembership {
     void drain();
 
     /**
-     * Returns whether every node with a replica is reachable, and every reachable node supports the given
-     * {@linkplain io.mq.core.command.FeatureLevels feature level}.
+     * Returns whether all nodes support the given {@linkplain io.mq.core.command.FeatureLevels feature level}. Returns
+     * false while a node that has a replica is unreachable.
      */
     boolean isKnownToAll(int featureLevel);
 
-    /** Returns whether every node with a replica is reachable, and every reachable node has the given master key. */
+    /**
+     * Returns whether all nodes have the given master key. Returns false while a node that has a replica is
+     * unreachable.
+     */
     boolean isMasterKeyKnownToAll(long masterKeyId);
 
     /** Returns the problems that keep this node from participating in the cluster, as messages for the operator. */

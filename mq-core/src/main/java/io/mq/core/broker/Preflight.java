@@ -19,8 +19,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Checks for startup problems before the application server boots. The node repeats all checks when it starts; this
- * class only reports a problem a few seconds earlier and in a single line.
+ * Detects startup problems, such as a port in use, before the application server boots. The node would find the same
+ * problems during its own startup. Checking first gives the user a one-line error, a few seconds earlier.
  */
 public final class Preflight {
 
@@ -61,7 +61,7 @@ public final class Preflight {
         return configuration;
     }
 
-    /** Checks both cluster ports: the configured port and the one after it. */
+    /** Checks that both ports for traffic between nodes are free: the configured port and the next higher port. */
     static void requireClusterPortsFree(HostAndPort address) {
         for (int port = address.port(); port < address.port() + CLUSTER_PORTS; port++) {
             requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr");
@@ -99,8 +99,9 @@ public final class Preflight {
     }
 
     /**
-     * Returns whether binding failed because the host lacks the address. For example, the default address is an IPv6
-     * address, which a host without IPv6 lacks. The node then listens only on the IPv4 equivalent.
+     * Returns whether a bind failed because this host does not have the IP address. Any error other than "address in
+     * use" counts as such a failure. For example, a host without IPv6 does not have the default address {@code [::1]}.
+     * The node can still start there, and listens only on {@code 127.0.0.1}.
      */
     private static boolean isUnassigned(IOException e) {
         return !String.valueOf(e.getMessage()).contains("in use");

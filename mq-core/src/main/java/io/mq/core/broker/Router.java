@@ -32,9 +32,10 @@ public final class Router {
     }
 
     /**
-     * Returns the leadership of the shard whose leader serves the operation, or {@link Leadership#ALONE} if no leader
-     * is needed. This node serves the operation itself if the returned object reports that this node
-     * {@linkplain Leadership#isLeading is the leader}.
+     * Determines which node serves an operation. The result describes the leader of the responsible shard. If this node
+     * {@linkplain Leadership#isLeading is that leader}, it serves the operation; otherwise the request must be
+     * forwarded. For an operation that needs no leader, returns {@link Leadership#ALONE}, which always reports this
+     * node as the leader.
      */
     public Leadership route(Operation operation) {
         if (operation instanceof Operation.Messages) {
@@ -67,8 +68,9 @@ public final class Router {
     }
 
     /**
-     * Returns whether this node serves its consumers from its own replicas of all partitions. If so, the node contacts
-     * the group coordinator only to learn which partitions are assigned to a consumer.
+     * Returns whether this node can deliver messages of any partition from its local replicas. If so, the node does not
+     * forward a consumer to the group coordinator. It only asks the coordinator for the consumer's partition
+     * assignment.
      */
     public boolean servesFetchSessions() {
         return takesMessagesAnywhere() && consumers.servesAllShards();

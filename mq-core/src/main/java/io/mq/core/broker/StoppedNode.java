@@ -11,9 +11,10 @@ import java.io.Closeable;
 import java.nio.file.Path;
 
 /**
- * Lets the launcher find and lock the data directory of a stopped node, so that the launcher can safely change files in
- * that directory. The signatures use only JDK types, because the launcher loads this class through a separate class
- * loader. Errors are reported through {@link StartupReport}.
+ * Lets the launcher find and lock the data directory of a stopped node, in order to change files there safely.
+ *
+ * <p>The method signatures use only JDK types, because the launcher loads this class through a separate class loader.
+ * Errors are reported through {@link StartupReport}.
  */
 public final class StoppedNode {
 

@@ -19,7 +19,10 @@ public final class AccessSettings {
             "Whether clients must authenticate. With off, all operations are allowed. With optional, the access rules apply only to clients that authenticate.",
             text -> SignIn.valueOf(oneOf(text, "off", "optional", "required")));
 
-    /** The parsed value is the name of a constant of {@code io.mq.core.session.CertificateUsers}. */
+    /**
+     * The value is parsed to the name of an {@code io.mq.core.session.CertificateUsers} constant. For example,
+     * {@code common-name} becomes {@code COMMON_NAME}.
+     */
     public static final Setting<String> CERTIFICATE_USER = GROUP.add(
             "mq.access.certificate-user",
             "name",

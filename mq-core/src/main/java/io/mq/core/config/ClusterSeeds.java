@@ -15,7 +15,7 @@ public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> na
 
     private static final String DNS = "dns:";
 
-    /** One below the highest port, because a node also uses the next port for Raft. */
+    /** The highest valid cluster port. It is not 65,535, because a node also uses the next higher port, for Raft. */
     private static final int PORT_MAX = 65_534;
 
     public static ClusterSeeds of(List<HostAndPort> addresses) {

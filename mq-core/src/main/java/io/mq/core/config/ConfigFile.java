@@ -34,12 +34,16 @@ public final class ConfigFile {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     /**
-     * Matches a value with a trailing comment, which the properties format does not support. A {@code #} inside a
-     * quoted value is allowed.
+     * Matches a value that is followed by a comment, as in {@code /srv/mq # data}. Such a line is reported as an error,
+     * because the properties format would treat the comment as part of the value. A {@code #} inside quotes does not
+     * match.
      */
     private static final Pattern COMMENT_BEHIND = Pattern.compile("(\"[^\"]*\"|'[^']*'|[^\"'].*?)\\s#.*");
 
-    /** The keys of the settings that determine this file's path. The file itself must not contain them. */
+    /**
+     * The keys that this file must not contain, because they are needed to locate the file. An example is
+     * {@code mq.config}.
+     */
     private final Set<String> leading;
 
     private final Map<String, String> values = new HashMap<>();

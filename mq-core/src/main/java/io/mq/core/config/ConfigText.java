@@ -14,8 +14,9 @@ public final class ConfigText {
     private ConfigText() {}
 
     /**
-     * Detects UTF-16 by its byte order mark or by a zero byte in the first character. Other files are decoded as UTF-8.
-     * A line that is not valid UTF-8 is decoded as Latin-1, the traditional encoding of Java properties.
+     * Decodes the bytes as UTF-16 if they start with a UTF-16 byte order mark, or if one of the first two bytes is
+     * zero. Otherwise decodes them as UTF-8. A line that is not valid UTF-8 is decoded as Latin-1, the traditional
+     * encoding of Java properties files.
      */
     public static String decode(byte[] bytes) {
         Charset charset = charset(bytes);

@@ -29,7 +29,8 @@ public final class Configuration {
      * Reads all settings.
      *
      * @param names the keys present in the sources, used to detect unknown mq keys; unrelated keys are ignored
-     * @param source looks up the text of a key, or of a name that a value refers to as <code>${NAME}</code>
+     * @param source returns the configured text for a key; also used to resolve <code>${NAME}</code> references in
+     *     values
      * @throws StartupException listing every key that is unknown or has an invalid value
      */
     public static Configuration read(Iterable<String> names, Function<String, Optional<String>> source) {

@@ -14,7 +14,7 @@ public final class JwtSettings {
     private static final Pattern PRIVATE_URL =
             Pattern.compile("(?i)https://.+|http://(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?(/.*)?");
 
-    /** A file path is returned as a {@code file:} URI. */
+    /** The location of the provider's public keys. A configured file path is converted to a {@code file:} URI. */
     public static final Setting<Optional<URI>> KEYS = GROUP.add(
             "mq.access.jwt.keys",
             "path or URL",

@@ -8,8 +8,9 @@ public final class LimitSettings {
     static final SettingGroup GROUP = new SettingGroup("Limits");
 
     /**
-     * The upper bound of {@link #MESSAGE_BYTES_MAX}. A stored message can be this large regardless of the current
-     * setting, because it may have been accepted by another node or under an earlier configuration.
+     * The highest value to which {@link #MESSAGE_BYTES_MAX} can be set. Code that reads stored messages must expect
+     * this size whatever the current setting, because another node or an earlier configuration may have had a higher
+     * limit.
      */
     public static final long MESSAGE_BYTES_LARGEST = 128 * SettingGroup.MIB;
 

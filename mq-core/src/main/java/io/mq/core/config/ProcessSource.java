@@ -33,8 +33,8 @@ public final class ProcessSource {
     }
 
     /**
-     * Like {@link #read()}, with an additional source that overrides the settings in the data directory, but not the
-     * file that {@code mq.config} names.
+     * Like {@link #read()}, but with an additional configuration source. In precedence, that source ranks below the
+     * {@code mq.config} file and above the settings in the data directory.
      *
      * @param names the keys present in the additional source
      * @param others looks up a name in the additional source

@@ -55,8 +55,9 @@ public record RequestOrigin(
                 values.apply("x-forwarded-for").stream()
                         .map(node -> Map.of("for", node))
                         .toList());
-        // A proxy may set only one of Forwarded and X-Forwarded-For, and pass the other on as the client sent it. If
-        // the two headers disagree, either could be forged, so use the connection's remote address.
+        // Trust the reported client address only if Forwarded and X-Forwarded-For do not contradict each other. A proxy
+        // may set one of these headers and pass the other through from the client, so either could be forged. If they
+        // differ, use the connection's remote address.
         List<String> clients = Stream.of(standard, legacy)
                 .filter(hop -> hop.containsKey("for"))
                 .map(hop -> address(hop).orElse(peer))
@@ -75,8 +76,11 @@ public record RequestOrigin(
     }
 
     /**
-     * Returns the rightmost hop that is not a trusted proxy. Each proxy appends the address of its peer, so trusted
-     * proxies wrote this hop and those to its right. Any hop further left may be forged.
+     * Finds the client in a forwarding header's list of hops. The client is the rightmost hop that is not a trusted
+     * proxy.
+     *
+     * <p>Each proxy appends the address from which it received the request. For example, in {@code A, B, P}, where only
+     * P is a trusted proxy, P appended B, so B is the client. A is ignored, because B could have forged it.
      */
     private static Map<String, String> clientHop(TrustedProxies proxies, List<Map<String, String>> hops) {
         int last = hops.size() - 1;
@@ -87,8 +91,10 @@ public record RequestOrigin(
     }
 
     /**
-     * Parses one {@code Forwarded} element. Splitting ignores quotes, so a client cannot hide later hops with an
-     * unclosed quote. No valid value contains a comma or a semicolon.
+     * Parses one element of a {@code Forwarded} header, such as {@code for=192.0.2.1;proto=https}.
+     *
+     * <p>The header is deliberately split at commas and semicolons even inside quotes. Otherwise a client could send an
+     * unclosed quote to hide the hops that proxies append. No valid value contains these characters.
      */
     private static Map<String, String> parameters(String element) {
         Map<String, String> parameters = new HashMap<>();
@@ -110,7 +116,11 @@ public record RequestOrigin(
         return TrustedProxies.literal(literal).map(InetAddress::getHostAddress);
     }
 
-    /** @param fallback may be null */
+    /**
+     * Returns the first header value if it matches {@code form}, or else the fallback if that matches.
+     *
+     * @param fallback may be null
+     */
     private static Optional<String> first(Pattern form, List<String> values, String fallback) {
         return Stream.concat(values.stream().limit(1), Stream.ofNullable(fallback))
                 .filter(form.asMatchPredicate())
@@ -125,7 +135,8 @@ public record RequestOrigin(
             boolean isDefault = port.get().equals(usedScheme.equals("https") ? "443" : "80");
             authority = authority.replaceFirst(":\\d+$", "") + (isDefault ? "" : ":" + port.get());
         } else if (host.isEmpty() && scheme.isPresent()) {
-            // The servlet container adds port 80 if the Host header has no port.
+            // Remove port 80, which the servlet container adds if the Host header has no port. That port would be wrong
+            // if the client uses https.
             authority = authority.replaceFirst(":80$", "");
         }
         return usedScheme + "://" + authority + prefix + local.getRawPath();

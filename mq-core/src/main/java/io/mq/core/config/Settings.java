@@ -63,8 +63,9 @@ public final class Settings {
     }
 
     /**
-     * Returns an error message if a system property or environment variable looks like a mistyped mq setting. Other
-     * {@code MQ_*} variables are ignored, because Kubernetes defines some for a service named {@code mq}.
+     * Returns an error message if a system property or environment variable looks like a mistyped mq setting. An
+     * unknown {@code MQ_*} variable is reported only if its name is very close to a known one, because Kubernetes
+     * defines unrelated variables such as {@code MQ_PORT} for a service named {@code mq}.
      */
     static Optional<String> mistake(String name) {
         if (name.startsWith(Configuration.PREFIX)) {

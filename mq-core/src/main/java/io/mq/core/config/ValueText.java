@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
  */
 final class ValueText {
 
-    /** Matches an expression that contains no nested expression, so that the innermost is expanded first. */
+    /**
+     * Matches a reference such as {@code ${NAME}}. If references are nested, matches only the innermost, which is
+     * therefore expanded first.
+     */
     private static final Pattern EXPRESSION = Pattern.compile("\\$\\{(?:env:|sys:)?([^{}:]+)(?::([^{}]*))?}");
 
     /** Matches a variable reference that a shell, systemd or Kubernetes has left unexpanded. */

@@ -15,10 +15,16 @@ import java.util.Optional;
 
 /** Evaluates a sample and lists the problems that need an operator's attention. */
 public final class Attention {
-    /** A group that is this far behind is reported at info severity. A consumer restart normally takes less time. */
+    /**
+     * A group whose oldest unconsumed message is this old is reported with severity {@code INFO}. The threshold is
+     * longer than a normal consumer restart.
+     */
     private static final Duration LAG_NOTED = Duration.ofMinutes(1);
 
-    /** A group that is this far behind is reported as a warning. A deployment normally takes less time. */
+    /**
+     * A group whose oldest unconsumed message is this old is reported with severity {@code WARNING}. The threshold is
+     * longer than a normal redeployment of the consumers.
+     */
     private static final Duration LAG_WARNED = Duration.ofMinutes(5);
 
     private final Sample sample;

@@ -18,7 +18,10 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         INFO
     }
 
-    /** The kind of a concern, in sort order: likely causes come before their effects. */
+    /**
+     * The kind of a concern. Concerns of equal severity are listed in this order, so that a likely cause (such as a
+     * missing leader) appears before its effects (such as lag).
+     */
     public enum Kind {
         NO_LEADER,
         NODE_SILENT,

@@ -24,8 +24,8 @@ record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, PartitionC
     }
 
     /**
-     * Computes the rates since an earlier snapshot. Nodes and groups missing from either snapshot are ignored;
-     * otherwise their whole history would appear as a burst.
+     * Computes the rates since an earlier snapshot. Only nodes and groups that are in both snapshots are counted.
+     * Otherwise the total count of a node or group that has just appeared would show up as a spike.
      */
     Rates since(Counts before) {
         double seconds = Math.max(1, nanos - before.nanos) / 1e9;

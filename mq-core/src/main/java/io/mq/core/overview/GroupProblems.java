@@ -12,8 +12,8 @@ public final class GroupProblems {
     private GroupProblems() {}
 
     /**
-     * Returns the problems that name one of the given topics. A problem that names no topic is omitted, because it
-     * could reveal something about a topic that the caller may not see.
+     * Returns the problems that mention one of the given topics. Problems that mention no topic are omitted too,
+     * because they might concern a topic that is hidden from the caller.
      */
     public static List<String> about(Collection<String> topics, List<String> problems) {
         return problems.stream()

@@ -4,14 +4,15 @@ package io.mq.core.overview;
  * How far a consumer group is behind, in messages and in time.
  *
  * @param ageMillis the age of the oldest message that the group has not committed or settled
- * @param oldestMillis the append time of that message; unlike the age, it is a stable sort key for paging
+ * @param oldestMillis the append time of that message. Paged listings sort by this time, because the age changes
+ *     between requests
  */
 public record Lag(long messages, long ageMillis, long oldestMillis) {
     public static final Lag NONE = new Lag(0, 0, Long.MAX_VALUE);
 
     /**
-     * The lag trend is always "steady" for a group that is less than this far behind. A group that keeps up commits
-     * about this often, and its lag fluctuates between commits.
+     * If a group is less than this far behind, its trend is always {@code STEADY}. Even a group that keeps up commits
+     * only every few seconds, so its lag rises and falls within this range.
      */
     private static final long KEEPING_UP_MILLIS = 5_000;
 

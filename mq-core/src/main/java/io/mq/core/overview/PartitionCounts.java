@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A snapshot of every group's position and lag in each partition. The sampler keeps up to five snapshots. They use
- * arrays instead of objects, so that they fit into the memory budgeted for each committed offset.
+ * A snapshot of every group's position and lag in each partition.
+ *
+ * <p>The values are packed into arrays to save memory. The sampler keeps up to five snapshots, and all of them must fit
+ * into the fixed number of bytes that the memory budget allows per committed offset.
  */
 final class PartitionCounts {
     private static final int CONSUMED = 0;
@@ -22,7 +24,10 @@ final class PartitionCounts {
 
     private record GroupTopic(String group, String topic) {}
 
-    /** One array per group and topic, which holds the fields of partition 0, then those of partition 1, and so on. */
+    /**
+     * One array per group and topic. Each partition takes three consecutive elements: the position, the lag in
+     * messages, and the lag in milliseconds.
+     */
     private final Map<GroupTopic, long[]> rows = new HashMap<>();
 
     PartitionCounts(List<GroupReading> groups) {
@@ -51,8 +56,9 @@ final class PartitionCounts {
     }
 
     /**
-     * Looks up the partition of {@code later} in this earlier snapshot, so that a trend can be computed. Returns
-     * {@code later} itself if the position and lag are unchanged.
+     * Returns this snapshot's reading for the same partition as the newer reading {@code later}, or empty if there is
+     * none. The caller compares the two readings to compute a trend. If the position and the lag are unchanged, returns
+     * {@code later} itself.
      */
     Optional<PartitionReading> find(String group, PartitionReading later) {
         long[] row = rows.get(new GroupTopic(group, later.topic()));

@@ -11,8 +11,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
 /**
- * A ring buffer of the most recent values of one metric, for each of many keys. A key whose values are all zero uses no
- * memory. Not thread-safe.
+ * Stores the recent history of one metric, with one ring buffer per key (a topic or a group). A key whose values are
+ * all zero uses no memory. Not thread-safe.
  */
 final class Ring<K> {
     private final int length;
@@ -38,7 +38,7 @@ final class Ring<K> {
         series.values().removeIf(values -> Arrays.equals(values, zeros));
     }
 
-    /** Returns the sum over the given keys for each step, oldest first. */
+    /** Adds up the histories of the given keys, and returns one total per point in time, oldest first. */
     List<Double> sum(Collection<K> keys) {
         double[] sums = new double[length];
         keys.stream().map(series::get).filter(Objects::nonNull).forEach(values -> {

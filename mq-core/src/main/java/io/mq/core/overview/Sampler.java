@@ -23,22 +23,26 @@ import java.util.function.LongSupplier;
  */
 public final class Sampler {
     /**
-     * The minimum period over which rates are averaged. It is slightly shorter than the console's 2 s polling interval.
+     * The minimum period over which message rates are averaged. It is slightly shorter than the web console's polling
+     * interval of 2 s, so that each poll gets new rates.
      */
     private static final Duration BEAT = Duration.ofMillis(1500);
 
-    /** The minimum averaging period in a cluster. It is longer because each update queries the other nodes. */
+    /**
+     * The minimum period over which message rates are averaged in a cluster. It is longer than on a single node,
+     * because each update of the rates queries the other nodes.
+     */
     private static final Duration CLUSTER_BEAT = Duration.ofSeconds(5);
 
     /**
-     * A sample that covers at most this many partitions, counted over all topics and groups, is not cached. Taking such
-     * a small sample costs no more than handling the request.
+     * A sample is cached only if it covers more than this many partitions. A partition counts once for its topic, and
+     * once for each group that reads it. Smaller samples are cheap enough to collect for every request.
      */
     private static final int ALWAYS_FRESH_MAX = 500;
 
     /**
-     * A large sample is cached for this duration multiplied by its number of partitions. That is several hundred times
-     * as long as it takes to collect the sample.
+     * How long a large sample is cached, per partition in the sample. For example, a sample of 1,000 partitions is
+     * cached for 2 s, which is several hundred times as long as it takes to collect.
      */
     private static final Duration REUSE_PER_PARTITION = Duration.ofMillis(2);
 
@@ -54,14 +58,17 @@ public final class Sampler {
     private Counts atStep;
 
     /**
-     * The counts at the second most recent timeline step. Trends are computed against these counts, so a trend covers
-     * between one and two steps.
+     * The baseline for lag trends: the counts that the second-to-last call of {@code step()} recorded. A trend
+     * therefore covers the last 30 to 60 seconds.
      */
     private Counts atStepBefore;
 
     private Counts.Rates rates = Counts.Rates.NONE;
 
-    /** The latest cluster data. Null before the first sample, as is {@link #last}. */
+    /**
+     * The cluster description and the other nodes' statistics, as last fetched. This field and {@link #last} are null
+     * until the first sample.
+     */
     private Gauges.Gathered gathered;
 
     private Taken last;
@@ -84,7 +91,10 @@ public final class Sampler {
         return timeline;
     }
 
-    /** Returns a sample that includes all current groups. With many partitions, its values may be up to 10 s old. */
+    /**
+     * Returns a sample of the current statistics. If there are many partitions, the sample may come from a cache and be
+     * up to 10 s old, but it always lists the groups that exist now.
+     */
     public CompletableFuture<Sample> current() {
         long askedNanos = nanoClock.getAsLong();
         try {

@@ -9,8 +9,8 @@ public record Traffic(double published, double delivered) {
     }
 
     /**
-     * Returns the rates since an earlier count. A count decreases when its node restarts, and the rate is then reported
-     * as 0.
+     * Returns the rates per second since an earlier count. A node's counters start again at 0 when it restarts, so a
+     * negative difference is reported as a rate of 0.
      */
     Traffic rateSince(Traffic before, double seconds) {
         return new Traffic(

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * The contents of a PEM or PKCS12 file.
  *
  * @param keys the private keys
- * @param shown the certificates that can form the chain of a private key
+ * @param shown the certificates from which to build the chain that is presented to peers
  * @param trusted the certificates that can serve as trusted CAs; the same as {@code shown}, except in a PKCS12 file
  */
 record CertificateFile(

@@ -34,7 +34,10 @@ public final class CertificateWatch implements Closeable {
         return watch;
     }
 
-    /** Catches exceptions, which would otherwise cancel the periodic task. */
+    /**
+     * Reloads the certificates if their files have changed. Exceptions are only logged, because an uncaught exception
+     * would cancel the periodic task.
+     */
     private static void refresh(LiveCertificates certificates) {
         try {
             certificates.refresh();

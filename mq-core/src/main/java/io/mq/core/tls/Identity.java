@@ -76,9 +76,9 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
 
     /**
-     * Rejects a chain with a missing intermediate certificate. The root CA may be omitted, because clients already have
-     * it. An intermediate counts as missing if the chain does not reach a root although the file contains further
-     * certificates.
+     * Rejects a certificate chain that lacks an intermediate certificate. A chain need not end with the root CA,
+     * because clients already have the root. But if the chain stops before a root and the file has unused certificates
+     * left, the certificate that links them must be missing.
      */
     private static void requireNoGap(X509Certificate last, List<X509Certificate> others, CertificateFile certificates) {
         if (!others.isEmpty() && !vouches(last, last)) {

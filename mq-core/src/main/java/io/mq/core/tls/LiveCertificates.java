@@ -33,20 +33,21 @@ public final class LiveCertificates {
     private static final Duration NOTICE_MAX = Duration.ofDays(21);
 
     /**
-     * Expiry warnings start when a quarter of a certificate's lifetime is left. Automatic renewal usually happens when
-     * a third is left, so a warning means that the renewal is overdue.
+     * A certificate's lifetime is divided by this number to get the warning period before its expiry. Automatic renewal
+     * usually happens when a third of the lifetime is left, so a warning in the last quarter means that the renewal is
+     * overdue.
      */
     private static final int LIFETIME_PER_NOTICE = 4;
 
     /**
-     * The number of expiry warnings logged during the warning period. If that period is {@link #NOTICE_MAX}, this is
-     * one warning per day.
+     * How many times the expiry warning is logged before a certificate expires. With the longest warning period,
+     * {@link #NOTICE_MAX}, this is once per day.
      */
     private static final int REMINDERS = 21;
 
     /**
-     * A new certificate that becomes valid within this time is not reported as a problem, since the issuer's clock may
-     * be slightly ahead.
+     * The tolerance for a CA whose clock is slightly ahead. A new certificate that is not valid yet is reported as a
+     * problem only if its start time is further away than this.
      */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
@@ -104,8 +105,8 @@ public final class LiveCertificates {
 
     /**
      * @param setting the key of the setting that names the certificate file
-     * @param changes returns the contents on the first call and after each change, and otherwise empty; throws
-     *     {@link StartupException} if the files are invalid
+     * @param changes loads the certificate files, or returns empty if they are unchanged since its previous call;
+     *     throws {@link StartupException} if the files are invalid
      */
     LiveCertificates(String setting, Supplier<Optional<Contents>> changes, InstantSource clock) {
         this(setting, changes, clock, TlsStage.REQUIRE);

@@ -12,16 +12,18 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The client-side TLS setup for forwarding calls to another node's gRPC or HTTP listener. This node presents its node
- * certificate, and uses SNI to request the peer's node certificate instead of the client-facing one.
+ * The client-side TLS setup for forwarding calls to another node's gRPC or HTTP port.
+ *
+ * <p>A node can have two certificates: one for clients and one for other nodes. On a forwarding connection, both sides
+ * use their node certificates. This node requests the peer's node certificate by sending a special server name (SNI).
  *
  * <p>Thread-safe.
  */
 public final class NodeDialing {
 
     /**
-     * The SNI name that requests the node certificate. No real host can have a name under {@code .invalid} (RFC 6761,
-     * section 6.4).
+     * The server name (SNI) that a node sends to make its peer present the node certificate. The name cannot clash with
+     * a real host, because the domain {@code .invalid} is reserved (RFC 6761, section 6.4).
      */
     static final String SERVER_NAME = "node.mq.invalid";
 
@@ -57,9 +59,9 @@ public final class NodeDialing {
     }
 
     /**
-     * Trusts any certificate issued by the node CA, without host name verification. The host name does not matter,
-     * because any node may serve any call. It might not match either: a node certificate names the cluster address,
-     * which can differ from the gRPC or HTTP address.
+     * Trusts any certificate issued by the CA for nodes, without verifying the host name. Verification is unnecessary,
+     * because any node may serve any call. It could also reject a valid node: the certificate names the node's cluster
+     * address, which can differ from its gRPC or HTTP address.
      */
     private static final class AnyNode extends X509ExtendedTrustManager {
 

@@ -11,20 +11,24 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Determines from a peer's certificate chain whether the peer is a node of this cluster. A successful handshake does
- * not prove this, because the handshake also accepts the client CA, and a resumed session skips validation. The chain
- * is therefore checked on every call, and the result is cached.
+ * Determines from a peer's certificate chain whether the peer is a node of this cluster.
+ *
+ * <p>A successful TLS handshake does not prove that, because the handshake also accepts client certificates, and a
+ * resumed TLS session is not validated again. So every request is checked with this class, which caches its results.
  *
  * <p>Thread-safe.
  */
 public final class PeerCertificates {
 
-    /** The capacity of each cache. It far exceeds the number of nodes, because every renewal adds a certificate. */
+    /**
+     * The maximum number of entries in each of the two validation caches. It is far above the number of nodes, because
+     * each certificate renewal adds an entry.
+     */
     private static final int REMEMBERED_MAX = 1_000;
 
     /**
-     * How long the result "not a node" is cached. The time is short, because the certificate may belong to a node and
-     * be about to become valid.
+     * How long a failed validation is cached. The time is short, because a node's new certificate may have failed only
+     * because its validity period had not quite begun.
      */
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(1);
 
@@ -35,7 +39,11 @@ public final class PeerCertificates {
     /** Caches chains that do not belong to a node, so that client calls do not repeat the full validation. */
     private final Map<List<X509Certificate>, CachedValidation> others = new ConcurrentHashMap<>();
 
-    /** @param by the CAs that the chain was validated against */
+    /**
+     * A cached validation result. It applies until the given time, or until the CAs are reloaded.
+     *
+     * @param by the CAs that the chain was validated against
+     */
     private record CachedValidation(Authorities by, Instant until) {}
 
     PeerCertificates(Optional<LiveCertificates> forNodes, InstantSource clock) {
@@ -84,7 +92,7 @@ public final class PeerCertificates {
         return holds(known.get(chain.get(0)));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A reload creates a new Authorities instance.
+    @SuppressWarnings("ReferenceEquality") // A reload of the CAs is detected by object identity.
     private boolean holds(CachedValidation before) {
         return before != null
                 && before.by == forNodes.orElseThrow().contents().authorities()

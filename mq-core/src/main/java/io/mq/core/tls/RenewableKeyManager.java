@@ -13,8 +13,9 @@ final class RenewableKeyManager extends X509ExtendedKeyManager {
     private volatile Keys keys;
 
     /**
-     * One generation of keys. Aliases carry the generation number, and the previous generation is kept, so that a
-     * handshake in progress finishes with the key that it started with.
+     * The key manager for one version of the certificate files. A TLS handshake first chooses an alias, and later looks
+     * up the key by that alias. The certificate may be renewed between these two calls. So each alias starts with the
+     * version's {@code number}, and the previous version is kept in {@code before}.
      */
     private record Keys(int number, X509ExtendedKeyManager manager, Keys before) {
 

@@ -21,7 +21,9 @@ final class ServerKeyManager extends X509ExtendedKeyManager {
     private final Optional<X509ExtendedKeyManager> forClients;
     private final Optional<X509ExtendedKeyManager> forNodes;
 
-    /** At least one key manager must be present. If only one is, it serves all peers. */
+    /**
+     * At least one of the two key managers must be present. If the other is absent, all peers get the same certificate.
+     */
     ServerKeyManager(Optional<X509ExtendedKeyManager> forClients, Optional<X509ExtendedKeyManager> forNodes) {
         this.forClients = forClients;
         this.forNodes = forNodes;

@@ -75,8 +75,8 @@ public final class ServerTls {
     }
 
     /**
-     * Returns the trust manager for peer certificates, or empty if none are requested. If it is present, every peer is
-     * asked for a certificate, but may connect without one.
+     * Returns the trust manager that validates peer certificates, or empty if the server does not ask peers for a
+     * certificate. A peer that is asked may still connect without a certificate.
      */
     public Optional<X509ExtendedTrustManager> trustManager() {
         return trustManager;

@@ -17,7 +17,10 @@ import java.util.Optional;
  */
 record SettingFile(Setting<Optional<Path>> setting, Path path) {
 
-    /** Large enough for a big CA bundle, while rejecting a device or log file that was named by mistake. */
+    /**
+     * The maximum file size. It fits a large CA bundle, but stops the node from reading a device or a log file that was
+     * configured by mistake.
+     */
     private static final int BYTES_MAX = 4 << 20;
 
     static Optional<SettingFile> of(Configuration configuration, Setting<Optional<Path>> setting) {

@@ -37,8 +37,8 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
     }
 
     /**
-     * Hashes the contents. Modification times are unreliable, because some tools preserve them and two changes can
-     * share one timestamp.
+     * Hashes the files' contents in order to detect changes. Modification times would be unreliable, because some tools
+     * preserve them, and two changes can have the same timestamp.
      */
     private byte[] digest() {
         try {
@@ -48,7 +48,8 @@ final class WatchedFiles<T> implements Supplier<Optional<T>> {
             }
             return all.digest();
         } catch (StartupException e) {
-            // Treat an unreadable file as a change, so that the reader runs and reports the error.
+            // Return a dummy digest, so that an unreadable file counts as a change. get() then tries to parse the file,
+            // which reports the error.
             return new byte[] {0};
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);

@@ -29,13 +29,13 @@ class AccessPolicyTest {
     }
 
     @Test
-    void nothingIsAllowedThatNoRuleAllows() {
+    void operationsAreDeniedByDefault() {
         assertThat(of("alice").decide(Operation.PUBLISH, ORDERS)).isEqualTo(new Decision(false, Optional.empty()));
         assertThat(of("").allow(Operation.DESCRIBE, Kind.CLUSTER, "")).isFalse();
     }
 
     @Test
-    void denialWinsWhoeverIsAllowed() {
+    void denyRuleOverridesAllowRule() {
         AccessRule allowed = put(true, Subject.user("alice"), "all topic:*");
         assertThat(of("alice").decide(Operation.PUBLISH, ORDERS)).isEqualTo(new Decision(true, Optional.of(allowed)));
         AccessRule denied = put(false, Subject.role("intern"), "publish topic:orders");
@@ -47,7 +47,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void denialCoversDeadLettersUnlessARuleNamesThem() {
+    void deadLetterTopicInheritsDenyRuleUnlessAllowedByExactName() {
         AccessRule denied = put(false, Subject.user("eve"), "all topic:orders");
         put(true, Subject.user("eve"), "consume topic:orders.*");
         for (String topic : List.of("orders.dlq", "orders.dlq.dlq")) {
@@ -86,7 +86,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void rolesFromTheStartDoWhatTheirNamesSay() {
+    void builtInRolesGrantExpectedPermissions() {
         assertThat(of("a", "admin").allow(Operation.ADMINISTER, Kind.CLUSTER, ""))
                 .isTrue();
         assertThat(of("a", "operator").allow(Operation.ALTER, Kind.CLUSTER, "")).isTrue();
@@ -105,7 +105,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void whoeverMayDoSomethingMaySeeIt() {
+    void anyPermissionMakesResourceVisibleUnlessDescribeIsDenied() {
         put(true, Subject.user("alice"), "publish topic:orders");
         assertThat(of("alice").allow(Operation.DESCRIBE, Kind.TOPIC, "orders")).isFalse();
         assertThat(of("alice").isVisible(Kind.TOPIC, "orders")).isTrue();
@@ -115,7 +115,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void tokenIsGoodForWhatItsOwnerMayDoAndNoMore() {
+    void tokenGrantsIntersectionOfItsLimitsAndOwnersPermissions() {
         put(true, Subject.user("alice"), "publish topic:%u.*");
         Permissions limited =
                 policy.permissionsOf(new Caller("alice", Set.of(), List.of(Permission.parse("all topic:alice.a*"))));
@@ -125,7 +125,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void tokensAndRulesGoWithTheirUser() {
+    void removingUserRemovesTheirTokensAndRules() {
         User alice = new User("alice", Optional.empty(), Set.of(), "");
         AccessToken token = AccessToken.of("mq_secret", "alice", "job", Instant.EPOCH, Optional.empty(), List.of());
         policy.put(alice.toEntry());
@@ -143,7 +143,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void entriesComeBackEqual() {
+    void usersAndTokensRoundTripThroughEntries() {
         AccessToken token = AccessToken.of(
                 "mq_secret",
                 "alice",
@@ -159,7 +159,7 @@ class AccessPolicyTest {
     }
 
     @Test
-    void namesThatMeanSomethingElseAreRefused() {
+    void rejectsInvalidNamesAndNormalizesUnicode() {
         for (String name : List.of("", " a", "a,b", "a*", "%u", "a\nb", "a\u202eb", "x".repeat(201))) {
             assertThatThrownBy(() -> Subject.requireValidName("name", name)).isInstanceOf(BrokerException.class);
         }

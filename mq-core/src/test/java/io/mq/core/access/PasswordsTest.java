@@ -11,7 +11,7 @@ class PasswordsTest {
     }
 
     @Test
-    void onlyThePasswordItselfMatches() {
+    void onlyCorrectPasswordMatches() {
         String hash = Passwords.hash("correct horse".toCharArray());
         assertThat(hash).doesNotContain("correct").isNotEqualTo(Passwords.hash("correct horse".toCharArray()));
         assertThat(matches("correct horse", hash)).isTrue();
@@ -20,14 +20,14 @@ class PasswordsTest {
     }
 
     @Test
-    void allOfALongPasswordCounts() {
+    void longPasswordIsNotTruncated() {
         String hash = Passwords.hash("x".repeat(100).toCharArray());
         assertThat(matches("x".repeat(100), hash)).isTrue();
         assertThat(matches("x".repeat(99), hash)).isFalse();
     }
 
     @Test
-    void lettersMayBeComposedInEitherWay() {
+    void composedAndDecomposedUnicodePasswordsMatch() {
         assertThat(matches("cafe\u0301", Passwords.hash("café".toCharArray()))).isTrue();
     }
 }

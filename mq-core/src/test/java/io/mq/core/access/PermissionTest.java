@@ -21,12 +21,12 @@ class PermissionTest {
                 "all cluster",
                 "describe,alter cluster"
             })
-    void textComesBackAsItWas(String text) {
+    void textFormRoundTrips(String text) {
         assertThat(Permission.parse(text)).hasToString(text);
     }
 
     @Test
-    void spellingsOfPeopleAreTaken() {
+    void parsingIgnoresCaseWhitespaceAndOperationOrder() {
         assertThat(Permission.parse("  Publish,DESCRIBE   Topic:orders ")).hasToString("publish,describe topic:orders");
         assertThat(Permission.parse("alter,administer,describe cluster")).hasToString("all cluster");
     }
@@ -49,14 +49,14 @@ class PermissionTest {
                 ", topic:orders",
                 "publish topic:orders topic:other"
             })
-    void whatCannotBeMeantSoIsRefusedWithWhatThereIs(String text) {
+    void invalidPermissionIsRejectedWithExpectedSyntax(String text) {
         assertThatThrownBy(() -> Permission.parse(text))
                 .isInstanceOf(BrokerException.class)
                 .hasMessageContaining("expected");
     }
 
     @Test
-    void starStandsForTheRestOfAName() {
+    void trailingAsteriskMatchesAnySuffix() {
         Permission prefix = Permission.parse("publish topic:orders.*");
         assertThat(prefix.covers(Operation.PUBLISH, Kind.TOPIC, "orders.eu")).isTrue();
         assertThat(prefix.covers(Operation.PUBLISH, Kind.TOPIC, "orders")).isFalse();
@@ -66,9 +66,9 @@ class PermissionTest {
         assertThat(exact.covers(Operation.PUBLISH, Kind.TOPIC, "orders2")).isFalse();
     }
 
-    /** The name in a certificate may contain an asterisk. */
+    /** A user name that comes from a certificate may contain an asterisk, which must not act as a wildcard. */
     @Test
-    void nameOfAUserIsNeverAPattern() {
+    void asteriskInUserNameIsNotAWildcard() {
         Permission own = Permission.parse("publish topic:%u").forUser("*");
         assertThat(own.covers(Operation.PUBLISH, Kind.TOPIC, "orders")).isFalse();
         Permission alice = Permission.parse("publish topic:%u-*").forUser("alice");

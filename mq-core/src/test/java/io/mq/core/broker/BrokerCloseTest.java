@@ -64,7 +64,7 @@ class BrokerCloseTest {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         assertThat(cause).isInstanceOf(BrokerException.class);
         BrokerException refusal = (BrokerException) cause;
-        assertThat(refusal.retryAfter()).as("advice to try again").isPresent();
+        assertThat(refusal.retryAfter()).as("retry-after hint").isPresent();
         return refusal.reason();
     }
 
@@ -79,7 +79,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void lastCheckpointHoldsWhatStillWaitedForTheDisk() throws IOException {
+    void finalCheckpointIncludesCommandsInFlight() throws IOException {
         broker.close();
         GatedDisk disk = new GatedDisk(new NioDisk(), path -> path.toString().endsWith(".journal"));
         BrokerFixture gated = new BrokerFixture(temporary.resolve("gated"), disk);
@@ -114,7 +114,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void whatWasSubmittedIsFinished() throws IOException {
+    void closeCompletesSubmittedPublishes() throws IOException {
         List<CompletableFuture<Published>> futures = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             futures.add(broker.publisher().publish(BrokerFixture.request("t", Records.record("m" + i))));
@@ -126,7 +126,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void closedBrokerRefusesEverythingNew() throws IOException {
+    void closedBrokerRejectsNewRequests() throws IOException {
         broker.close();
         assertThat(refusal(() -> broker.publisher().publish(BrokerFixture.request("t", Records.record("x")))))
                 .isEqualTo(Reason.SHUTTING_DOWN);
@@ -143,7 +143,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void subscribersAreToldThatTheNodeGoesDown() throws IOException {
+    void closeEndsSubscriptionsWithShuttingDown() throws IOException {
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         fixture.join("g", "c", "t", subscriber);
         broker.close();
@@ -152,7 +152,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void waitingFetchIsAnsweredWithWhatThereIs() throws IOException {
+    void closeCompletesLongPollWithEmptyResult() throws IOException {
         CompletableFuture<Fetched> waiting = broker.reader().fetch("t", 0, 0, 1, 1, Duration.ofHours(1));
         broker.close();
         assertThat(waiting)
@@ -196,7 +196,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void directoryIsFreeForTheNextProcess() throws IOException {
+    void closeUnlocksDataDirectory() throws IOException {
         assertThat(catchThrowableOfType(StartupException.class, this::openDirectory))
                 .isNotNull();
         broker.close();
@@ -213,7 +213,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void threadsOfTheBrokerEnd() throws IOException {
+    void closeStopsAllBrokerThreads() throws IOException {
         assertThat(threads()).anyMatch(thread -> isOfThisBroker(thread));
         broker.close();
         await().untilAsserted(() -> assertThat(threads()).noneMatch(thread -> isOfThisBroker(thread)));
@@ -224,7 +224,7 @@ class BrokerCloseTest {
     }
 
     @Test
-    void brokerWhoseCheckpointFailsClosesAllTheSameAndTheNextStartReplays() throws IOException {
+    void journalIsReplayedAfterFinalCheckpointFails() throws IOException {
         fixture.publish("t", "m");
         fixture.store().failWith(new IOException("database is broken"));
         broker.close();
@@ -233,9 +233,12 @@ class BrokerCloseTest {
         assertThat(fixture.fetch("t", 0, 0)).containsExactly("m");
     }
 
-    /** The final checkpoint fsyncs segments, and an fsync on an interrupted thread closes the file and fails. */
+    /**
+     * The final checkpoint must succeed even if the caller of {@code close()} is interrupted. The risk is that the
+     * checkpoint fsyncs segments, and an fsync on an interrupted thread fails and closes the file.
+     */
     @Test
-    void interruptOfTheClosingThreadHarmsNothing() throws IOException {
+    void closeSucceedsOnInterruptedThread() throws IOException {
         List<CompletableFuture<Published>> futures = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             futures.add(broker.publisher().publish(BrokerFixture.request("t", Records.record("m" + i))));

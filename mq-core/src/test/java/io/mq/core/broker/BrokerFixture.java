@@ -39,7 +39,10 @@ public final class BrokerFixture implements AutoCloseable {
 
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** Fixed, so that the limits of the memory shares do not depend on the machine. */
+    /**
+     * The heap size from which the broker computes its memory limits. It is fixed, so that tests behave the same on
+     * every machine.
+     */
     private static final long HEAP_BYTES = 1 << 30;
 
     private final Path root;
@@ -131,8 +134,8 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     /**
-     * Deletes a topic as 0.3.0 did, even if queue groups still need its messages. Later deletions behave the same way
-     * until the next start.
+     * Deletes a topic without first copying the messages that queue groups still need, as version 0.3.0 did. The
+     * copying stays disabled for all deletions until the broker restarts.
      */
     public void deleteWithoutPreparation(String topic) {
         broker.topics().beforeDeletion(any -> CompletableFuture.completedFuture(null));

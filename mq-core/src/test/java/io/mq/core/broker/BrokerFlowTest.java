@@ -58,7 +58,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void publishedMessageIsFetchedAsItWas() {
+    void publishedMessageIsFetchedUnchanged() {
         fixture.create("orders", 1);
         Published published = fixture.broker()
                 .publisher()
@@ -81,7 +81,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void everythingAcknowledgedIsThereAfterARestart() throws IOException {
+    void acknowledgedMessagesAndOffsetsSurviveRestart() throws IOException {
         fixture.create("orders", 2);
         List<String> all = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -98,7 +98,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void subscriberGetsBacklogAndLiveTailAndGoesOnWhereItsGroupCommitted() throws IOException {
+    void subscriberReceivesOldAndNewMessagesAndResumesAtCommittedOffset() throws IOException {
         fixture.create("orders", 1);
         for (int i = 0; i < 5; i++) {
             fixture.publish("orders", "m" + i);
@@ -120,7 +120,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void manyPublishersShareTheDiskAndEachKeepsItsOrder() {
+    void pipelinedPublishesKeepTheirOrder() {
         fixture.create("orders", 1);
         List<CompletableFuture<Published>> futures = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
@@ -133,7 +133,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void equalKeysShareAPartitionAndOthersSpread() {
+    void equalKeysShareAPartitionAndDifferentKeysUseAllPartitions() {
         fixture.create("orders", 4);
         Set<Integer> chosen = new HashSet<>();
         for (int i = 0; i < 40; i++) {
@@ -157,7 +157,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void unknownTopicOrPartitionIsRefused() {
+    void unknownTopicOrPartitionIsRejected() {
         assertThat(refusal(BrokerFixture.request("none", Records.record("x"))).reason())
                 .isEqualTo(Reason.TOPIC_NOT_FOUND);
         fixture.create("orders", 2);
@@ -168,7 +168,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void durabilityThatASingleNodeCannotGiveIsRefused() {
+    void singleNodeRejectsReplicatedDurability() {
         fixture.create("orders", 1);
         BrokerException refusal = refusal(new PublishRequest(
                 "orders", OptionalInt.empty(), Records.record("x"), false, Optional.of(Durability.REPLICATED)));
@@ -177,7 +177,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void deadLettersGoToATopicOfTheirOwnWhichIsCreatedOnce() {
+    void deadLetterTopicIsCreatedOnFirstUse() {
         fixture.create("orders", 3);
         for (int i = 0; i < 2; i++) {
             Published published = fixture.broker()
@@ -198,7 +198,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void deadLettersOfAnUnknownTopicAreRefused() {
+    void deadLettersOfAnUnknownTopicAreRejected() {
         PublishRequest request = new PublishRequest(
                 "none", OptionalInt.empty(), Records.record("x"), true, Optional.of(Durability.FSYNCED));
         assertThat(refusal(request).reason()).isEqualTo(Reason.TOPIC_NOT_FOUND);
@@ -206,7 +206,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void topicsAreDescribedWithWhatIsInThem() {
+    void topicDescriptionReportsMessagesBytesAndOffsets() {
         fixture.create("b", 2);
         fixture.create("a", 0);
         fixture.publish("b", 1, "x");
@@ -222,7 +222,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void deletedTopicIsGoneAndItsDiskIsFreed() {
+    void deletingTopicRemovesItsFiles() {
         fixture.create("orders", 1);
         fixture.publish("orders", "x");
         fixture.broker().topics().delete("orders").join();
@@ -236,7 +236,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void alteredTopicTakesMessagesInItsNewPartitions() {
+    void addedPartitionAcceptsMessages() {
         fixture.create("orders", 1);
         fixture.broker().topics().alter("orders", 2, TopicConfig.DEFAULTS).join();
         fixture.publish("orders", 1, "x");
@@ -244,7 +244,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void negativePartitionsAreRefused() {
+    void rejectsNegativePartitionCount() {
         assertThat(catchThrowableOfType(BrokerException.class, () -> fixture.create("orders", -1))
                         .reason())
                 .isEqualTo(Reason.INVALID_FIELD);
@@ -257,7 +257,7 @@ class BrokerFlowTest {
     }
 
     @Test
-    void countersCountWhatGoesThrough() {
+    void countersTrackPublishedAndDeliveredMessages() {
         fixture.create("orders", 1);
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         fixture.join("g", "c", "orders", subscriber);

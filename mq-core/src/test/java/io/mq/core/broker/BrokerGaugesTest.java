@@ -43,7 +43,7 @@ class BrokerGaugesTest {
 
     @ParameterizedTest
     @EnumSource(GroupRecord.Kind.class)
-    void lagInTimeIsTheAgeOfTheFirstMessageThatIsLeft(GroupRecord.Kind kind) {
+    void timeLagIsAgeOfOldestUnconsumedMessage(GroupRecord.Kind kind) {
         broker.groups()
                 .configurer()
                 .alter(

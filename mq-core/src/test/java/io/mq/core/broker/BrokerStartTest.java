@@ -43,7 +43,7 @@ class BrokerStartTest {
     }
 
     @Test
-    void directoryOfARunningBrokerIsRefusedAndTheBrokerGoesOn() {
+    void secondBrokerOnSameDirectoryFailsWithoutAffectingFirst() {
         Broker first = fixture.start();
         assertThat(refusal().failure()).isEqualTo(StartupFailure.DATA_DIRECTORY_IN_USE);
         assertThat(first.status().health().isReady()).isTrue();
@@ -52,7 +52,7 @@ class BrokerStartTest {
     }
 
     @Test
-    void damagedJournalIsRefusedByItsPlaceAndChangesNothing() throws IOException {
+    void corruptJournalFailsStartupWithLocationAndIsLeftUnchanged() throws IOException {
         fixture.start();
         fixture.create("t", 1);
         for (int i = 0; i < 10; i++) {
@@ -76,7 +76,7 @@ class BrokerStartTest {
     }
 
     @Test
-    void storeThatCannotBeOpenedIsRefusedAndTheDirectoryUnlocked() {
+    void checkpointStoreErrorFailsStartupAndUnlocksDirectory() {
         StartupException refusal = catchThrowableOfType(
                 StartupException.class,
                 () -> Broker.open(
@@ -99,7 +99,7 @@ class BrokerStartTest {
     }
 
     @Test
-    void directoryOfANewerVersionIsRefused() throws IOException {
+    void directoryOfANewerVersionIsRejected() throws IOException {
         Files.createDirectories(fixture.root());
         Files.writeString(fixture.root().resolve("node.properties"), "format=2\nnode-id=n\n");
         assertThat(refusal().failure()).isEqualTo(StartupFailure.NEWER_DATA_FORMAT);

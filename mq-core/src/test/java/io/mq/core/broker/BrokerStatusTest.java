@@ -59,7 +59,7 @@ class BrokerStatusTest {
     }
 
     @Test
-    void soundBrokerHasNoProblems() {
+    void healthyBrokerReportsNoProblems() {
         assertThat(health().isLive()).isTrue();
         assertThat(health().isReady()).isTrue();
         assertThat(health().problems()).isEmpty();
@@ -68,7 +68,7 @@ class BrokerStatusTest {
     }
 
     @Test
-    void failedForceOfTheJournalStopsWritesUntilARestartAndReadsGoOn() throws IOException {
+    void journalFsyncFailureStopsWritesUntilRestartButAllowsReads() throws IOException {
         failForces(".journal");
         BrokerException inDoubt = publishRefused();
         assertThat(inDoubt.reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
@@ -87,7 +87,7 @@ class BrokerStatusTest {
     }
 
     @Test
-    void failedForceOfASegmentStopsWritesToo() throws IOException {
+    void segmentFsyncFailureStopsWrites() throws IOException {
         failForces(".log");
         fixture.publish("t", "m1");
         await().until(() -> !health().isLive());
@@ -98,7 +98,7 @@ class BrokerStatusTest {
     }
 
     @Test
-    void failingCheckpointsAreAProblemUntilOneSucceeds() {
+    void checkpointFailureIsReportedUntilCheckpointSucceeds() {
         fixture.store().failWith(new IOException("database is broken"));
         fixture.publish("t", "m1");
         await().untilAsserted(() -> assertThat(health().problems())
@@ -114,7 +114,7 @@ class BrokerStatusTest {
 
     @Test
     @Tag("slow")
-    void rottenMessageIsFoundByTheScrubber() {
+    void scrubberDetectsCorruptMessage() {
         Path segment = disk.files().stream()
                 .filter(file -> file.toString().endsWith(".log"))
                 .findFirst()
@@ -127,11 +127,11 @@ class BrokerStatusTest {
                 .startsWith("stored messages are damaged: " + segment + "@0: batch records CRC");
         long passes = fixture.broker().status().scrubPasses();
         await().until(() -> fixture.broker().status().scrubPasses() > passes + 1);
-        assertThat(fixture.broker().status().damages()).as("damages, each once").isEqualTo(1);
+        assertThat(fixture.broker().status().damages()).as("distinct corruptions").isEqualTo(1);
     }
 
     @Test
-    void messagesThatWaitForAFullDiskStopPublishingUntilThereIsRoom() {
+    void segmentWriteOnFullDiskStopsPublishingUntilSpaceIsFreed() {
         disk.setCapacity(0);
         assertThat(fixture.publish("t", "m1").offset()).isEqualTo(1);
         assertThat(fixture.broker().status().isDiskFull()).isTrue();

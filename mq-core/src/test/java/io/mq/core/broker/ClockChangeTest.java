@@ -63,7 +63,7 @@ class ClockChangeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 1})
-    void messagesMembersAndProducersStay(int hours) {
+    void messagesMembersAndProducersSurviveClockChange(int hours) {
         int epoch = fixture.broker()
                 .batchPublisher()
                 .start(ProducerOpenRequest.of("t", PRODUCER))

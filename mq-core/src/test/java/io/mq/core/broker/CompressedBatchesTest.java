@@ -103,7 +103,7 @@ class CompressedBatchesTest {
 
     @ParameterizedTest
     @MethodSource("damages")
-    void damageIsRefusedWhereTheTopicAsksForItAndStoredElsewhere(CompressedDamage damage, Compression codec) {
+    void malformedBatchIsRejectedOnlyIfTopicEnablesValidation(CompressedDamage damage, Compression codec) {
         assertStored("plain", damage.batch(codec));
         assertRefused(
                 "validated",
@@ -117,12 +117,12 @@ class CompressedBatchesTest {
     }
 
     @Test
-    void batchWithoutCompressionIsTakenAsEver() {
+    void validatingTopicAcceptsUncompressedBatch() {
         assertStored("validated", sound(Compression.NONE, "a", "b"));
     }
 
     @Test
-    void declaredSizeAboveTheLimitIsRefusedBeforeAnythingIsDecompressed() {
+    void declaredSizeAboveTheLimitIsRejectedBeforeAnythingIsDecompressed() {
         int max = fixture.config().limits().batchBytesMax();
         RecordBatch bomb = sound(Compression.ZSTD, "0".repeat(max));
         assertRefused("validated", bomb, "batch.uncompressed_size: at most " + max);
@@ -130,7 +130,7 @@ class CompressedBatchesTest {
     }
 
     @Test
-    void recordAboveTheTopicsLimitIsRefused() {
+    void recordAboveTheTopicsLimitIsRejected() {
         TopicConfig small =
                 new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.of(1000), Optional.of(true));
         create("small", small);

@@ -100,7 +100,10 @@ class EncryptionTest {
                 .join();
     }
 
-    /** Returns the files in the data directory. The running node may rename files during this call. */
+    /**
+     * Returns the contents of all files in the data directory, by relative path. If the broker is running, it may
+     * rename a file during this call.
+     */
     private Map<String, byte[]> files() {
         return files("");
     }
@@ -143,7 +146,7 @@ class EncryptionTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void batchesAreReadAsTheyWereSentAndStoredUnreadable(Compression compression) throws Exception {
+    void batchesAreStoredEncryptedAndReadBackUnchanged(Compression compression) throws Exception {
         fixture.start();
         fixture.create(TOPIC, 1);
         publish(batch(compression, 0, 40));
@@ -260,7 +263,7 @@ class EncryptionTest {
     }
 
     @Test
-    void noNonceComesTwice() throws Exception {
+    void noncesAreUniqueAcrossRestarts() throws Exception {
         fixture.start();
         fixture.create(TOPIC, 1);
         Set<ByteBuffer> nonces = new HashSet<>();
@@ -277,7 +280,7 @@ class EncryptionTest {
     }
 
     @Test
-    void whatWasStoredBeforeStaysReadable() throws Exception {
+    void plaintextBatchesStayReadableAfterEncryptionIsEnabled() throws Exception {
         fixture.set("mq.encryption.bytes-per-second", "0").set(SETTING, "").start();
         fixture.create(TOPIC, 1);
         publish(batch(Compression.NONE, 0, 3));
@@ -293,7 +296,7 @@ class EncryptionTest {
 
     @Test
     @Tag("slow")
-    void whatWasStoredBeforeIsEncryptedInTheBackground() throws Exception {
+    void plaintextSegmentsAreEncryptedInBackground() throws Exception {
         fixture.set("mq.checkpoint.interval", "100ms").set(SETTING, "").start();
         fixture.create(TOPIC, 1);
         for (int i = 0; i < 100; i++) {
@@ -317,7 +320,7 @@ class EncryptionTest {
     }
 
     @Test
-    void dataOfAnOlderVersionAreEncryptedFromTheStartOn() throws Exception {
+    void encryptionStartsImmediatelyOnOlderVersionsDataDirectory() throws Exception {
         fixture.set(SETTING, "").start();
         fixture.create(TOPIC, 1);
         fixture.close();
@@ -331,7 +334,7 @@ class EncryptionTest {
     }
 
     @Test
-    void startWithoutTheKeyIsRefusedAndChangesNothing() throws Exception {
+    void startWithoutTheKeyIsRejectedAndChangesNothing() throws Exception {
         fixture.start();
         fixture.create(TOPIC, 1);
         fixture.publish(TOPIC, MARKER);
@@ -353,9 +356,12 @@ class EncryptionTest {
         assertThat(fixture.fetch(TOPIC, 0, 0)).containsExactly(MARKER);
     }
 
-    /** The journal of a killed node contains commands that no checkpoint covers yet. */
+    /**
+     * Simulates a node that was killed before its first checkpoint, so that only the journal records which master key
+     * is in use.
+     */
     @Test
-    void keyThatTheJournalAloneKnowsOfIsRequiredToo() throws Exception {
+    void startupRequiresMasterKeyRecordedOnlyInJournal() throws Exception {
         fixture.start();
         fixture.create(TOPIC, 1);
         fixture.publish(TOPIC, MARKER);
@@ -395,7 +401,7 @@ class EncryptionTest {
     }
 
     @Test
-    void batchThatWasMovedIsDetected() throws Exception {
+    void batchCopiedFromAnotherPartitionIsDetectedAsCorrupt() throws Exception {
         fixture.start();
         fixture.broker().topics().create(TOPIC, 2, TopicConfig.DEFAULTS).join();
         fixture.publish(TOPIC, 0, "first");
@@ -419,7 +425,7 @@ class EncryptionTest {
     }
 
     @Test
-    void backupOfAShreddedTopicOpensOnlyWithTheKeyToDestroy() throws Exception {
+    void backupOfShreddedTopicRequiresRetiredMasterKey() throws Exception {
         fixture.set(SETTING, KEY + ",spare " + OTHER_KEY).start();
         for (String topic : List.of(TOPIC, "kept")) {
             fixture.create(topic, 1);
@@ -443,7 +449,7 @@ class EncryptionTest {
     }
 
     @Test
-    void eachShreddingUsesUpASpareKeyAlsoAcrossRestarts() throws Exception {
+    void eachShredConsumesOneSpareKeyAcrossRestarts() throws Exception {
         fixture.set(SETTING, KEY + ",spare " + OTHER_KEY + ",spare " + "02".repeat(32))
                 .start();
         List.of("a", "b", TOPIC).forEach(topic -> fixture.create(topic, 1));
@@ -458,7 +464,7 @@ class EncryptionTest {
     }
 
     @Test
-    void topicThatIsNotEncryptedIsNotShredded() {
+    void rejectsShreddingUnencryptedTopic() {
         fixture.set(SETTING, "").start();
         fixture.create(TOPIC, 1);
 

@@ -14,14 +14,14 @@ class ExposureTest {
     }
 
     @Test
-    void nodeOfOneMachineIsNoRisk() {
+    void noWarningForLoopbackAddresses() {
         assertThat(warning(Map.of())).isEmpty();
         assertThat(warning(Map.of("mq.addr", "localhost:50051", "mq.http-addr", "[::1]:8080")))
                 .isEmpty();
     }
 
     @Test
-    void openAddressesAreNamedWithWhatIsMissing() {
+    void warningNamesExposedAddressesAndInsecureSettings() {
         assertThat(warning(Map.of("mq.addr", "0.0.0.0:50051")))
                 .hasValueSatisfying(text -> assertThat(text)
                         .contains("0.0.0.0:50051", "mq.tls.certificate", "mq secure")
@@ -31,7 +31,7 @@ class ExposureTest {
     }
 
     @Test
-    void networkMayReachWhereEverybodySignsInOverTls() {
+    void noWarningWhenTlsAndAuthenticationAreRequired() {
         assertThat(warning(Map.of(
                         "mq.addr", "0.0.0.0:50051",
                         "mq.tls.certificate", "server.pem",

@@ -66,10 +66,7 @@ class FailingSubscriberTest {
         return new SubscribeRequest("t", "g", consumer, "", OptionalInt.empty(), StartPosition.EARLIEST);
     }
 
-    /**
-     * Simulates a connection that breaks in the middle of a message. Notifying the subscriber that its subscription has
-     * ended then fails too.
-     */
+    /** A subscriber whose connection breaks in the middle of a message: both {@code deliver} and {@code end} throw. */
     private static final class Broken implements MessageSubscriber {
 
         @Override
@@ -109,7 +106,7 @@ class FailingSubscriberTest {
     }
 
     @Test
-    void memberThatCannotBeToldItsEndLeavesItsPartitionsToOthers() {
+    void partitionsAreReassignedEvenIfFailedMemberThrowsOnEnd() {
         broker.consumers().subscribe(member("broken"), new Broken());
         Sound sound = new Sound();
         broker.consumers().subscribe(member("sound"), sound);

@@ -39,7 +39,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void newNodeBeginsWithTheNewestAndKeepsIt() throws IOException {
+    void newNodeHasNewestLevelBeforeAndAfterRestart() throws IOException {
         fixture.start();
         assertThat(described().featureLevel()).isEqualTo(FeatureLevels.NEWEST);
 
@@ -49,7 +49,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void dataOfAnOlderVersionStaysReadableForItUntilTheUpgradeIsEnded() throws IOException {
+    void oldLevelIsKeptUntilUpgradeIsFinished() throws IOException {
         startWithDataOfTheFirstLevel();
         assertThat(described().featureLevel()).isEqualTo(FeatureLevels.FIRST);
         assertThat(described().featureLevelKnown()).isEqualTo(FeatureLevels.NEWEST);
@@ -61,14 +61,14 @@ class FeatureLevelTest {
     }
 
     @Test
-    void upgradeEndsByItselfAfterItsDelay() throws IOException {
+    void upgradeFinishesAutomaticallyAfterDelay() throws IOException {
         fixture.set("mq.upgrade-delay", "0s");
         startWithDataOfTheFirstLevel();
         await().until(() -> described().featureLevel() == FeatureLevels.NEWEST);
     }
 
     @Test
-    void masterKeyEndsAnUpgradeFromAVersionWithoutEncryptionAtOnce() throws IOException {
+    void masterKeySkipsUpgradeDelayIfOldLevelLacksEncryption() throws IOException {
         storeDataOfLevel(FeatureLevels.FIRST);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();
 
@@ -77,11 +77,11 @@ class FeatureLevelTest {
 
     @Test
     @Tag("slow")
-    void masterKeyKeepsTheWayBackToAVersionWithEncryption() throws IOException {
+    void masterKeyKeepsUpgradeDelayIfOldLevelSupportsEncryption() throws IOException {
         storeDataOfLevel(FeatureLevels.PAYLOADS);
         fixture.set(MASTER_KEY, "00".repeat(32)).start();
 
-        // The broker checks once a second whether it can raise the feature level.
+        // The broker considers raising the feature level once a second, so watch the level for several seconds.
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> described().featureLevel() == FeatureLevels.PAYLOADS);

@@ -41,7 +41,8 @@ class FetchTest {
     void startBroker() {
         fixture = new BrokerFixture(temporary.resolve("data"))
                 .set("mq.retention.interval", "100ms")
-                // Disable the tail cache, so that reads hit the corruption on disk.
+                // Disable the cache of the newest batches, so that a fetch reads the segment file that a test has
+                // corrupted.
                 .set("mq.delivery.tail-bytes-max", "0");
         fixture.start();
         fixture.create("t", 1);
@@ -73,7 +74,7 @@ class FetchTest {
     }
 
     @Test
-    void fetchEndsEarlyOrIsRefusedWhereItsMemoryBudgetEnds() {
+    void fetchOverMemoryBudgetIsTruncatedOrRejected() {
         for (int i = 0; i < 3; i++) {
             fixture.publish("t", "x".repeat(200_000));
         }
@@ -91,14 +92,14 @@ class FetchTest {
     }
 
     @Test
-    void noMoreMessagesAreFetchedThanAskedFor() {
+    void fetchRespectsMessageLimit() {
         publish(10);
         assertThat(BrokerFixture.payloads(fetch(2, 3, 100_000, Duration.ZERO).join()))
                 .isEqualTo(messages(2, 5));
     }
 
     @Test
-    void noMoreBytesAreFetchedThanAskedForExceptForAFirstMessage() {
+    void fetchRespectsByteLimitButReturnsAtLeastOneMessage() {
         publish(10);
         assertThat(BrokerFixture.payloads(fetch(0, 100, 12, Duration.ZERO).join()))
                 .isEqualTo(messages(0, 3));
@@ -116,7 +117,7 @@ class FetchTest {
     }
 
     @Test
-    void fetchAtTheEndIsEmptyAndSaysWhereTheEndIs() {
+    void fetchAtEndIsEmptyAndReportsEndOffset() {
         publish(3);
         Fetched fetched = fetch(3, 10, 1000, Duration.ZERO).join();
         assertThat(fetched.messages()).isEmpty();
@@ -124,7 +125,7 @@ class FetchTest {
     }
 
     @Test
-    void offsetOutsideIsRefusedWithBothEndsAlsoByOneWhoWouldWait() {
+    void outOfRangeOffsetIsRejectedWithValidRangeEvenForLongPoll() {
         publish(3);
         BrokerException refusal = refusal(fetch(4, 10, 1000, LONG));
         assertThat(refusal.reason()).isEqualTo(Reason.OFFSET_OUT_OF_RANGE);
@@ -133,7 +134,7 @@ class FetchTest {
     }
 
     @Test
-    void fetchOfTheOldestWaitsWhereRetentionHasTakenAll() throws IOException {
+    void fetchOldestWaitsWhenRetentionHasEmptiedPartition() throws IOException {
         fixture.set(RetentionSettings.INTERVAL.key(), "100ms")
                 .set(RetentionSettings.RETENTION.key(), "7d")
                 .restart();
@@ -150,7 +151,7 @@ class FetchTest {
     }
 
     @Test
-    void waitingFetchIsAnsweredByTheNextMessage() {
+    void longPollReturnsNextPublishedMessage() {
         publish(1);
         CompletableFuture<Fetched> waiting = fetch(1, 10, 1000, LONG);
         assertThat(waiting).isNotDone();
@@ -162,19 +163,19 @@ class FetchTest {
     }
 
     @Test
-    void waitingFetchIsAnsweredAtOnceWhereThereIsSomething() {
+    void longPollReturnsImmediatelyIfMessagesExist() {
         publish(1);
         assertThat(fetch(0, 10, 1000, LONG)).succeedsWithin(Duration.ofSeconds(10));
     }
 
     @Test
-    void waitingFetchEndsEmptyWhenItsTimeIsOver() {
+    void longPollReturnsEmptyOnTimeout() {
         Fetched fetched = fetch(0, 10, 1000, Duration.ofMillis(50)).join();
         assertThat(fetched.messages()).isEmpty();
     }
 
     @Test
-    void fetchFromADeletedTopicIsRefused() {
+    void fetchFromADeletedTopicIsRejected() {
         publish(1);
         CompletableFuture<Fetched> waiting = fetch(1, 10, 1000, Duration.ofMillis(200));
         fixture.broker().topics().delete("t").join();
@@ -185,14 +186,14 @@ class FetchTest {
     }
 
     @Test
-    void unknownPartitionIsRefused() {
+    void unknownPartitionIsRejected() {
         assertThat(catchThrowableOfType(BrokerException.class, () -> fixture.fetch("t", 1, 0))
                         .reason())
                 .isEqualTo(Reason.PARTITION_NOT_FOUND);
     }
 
     @Test
-    void fetchBelowTheStartIsRefused() {
+    void fetchBelowTheStartIsRejected() {
         fixture.broker()
                 .topics()
                 .alter(
@@ -211,7 +212,7 @@ class FetchTest {
     }
 
     @Test
-    void damagedMessageIsAnErrorAndAProblemOfTheBroker() throws IOException {
+    void corruptMessageFailsFetchAndAppearsInHealthReport() throws IOException {
         publish(3);
         Path segment;
         try (Stream<Path> files = Files.walk(fixture.root())) {

@@ -112,7 +112,10 @@ class FilteredReadingTest {
                 .join();
     }
 
-    /** Parses the bytes as a client does. Invalid bytes end the subscription. */
+    /**
+     * A subscriber that parses the delivered batches as a client does. If a batch is invalid, an assertion fails and
+     * ends the subscription.
+     */
     private static final class BatchReader implements Subscriber {
         final List<Long> offsets = new CopyOnWriteArrayList<>();
         final int credit;
@@ -193,7 +196,7 @@ class FilteredReadingTest {
     }
 
     @Test
-    void groupsGetWhatMatchesOfAnyBatchesWithAnyCredit() {
+    void groupReceivesOnlyMatchingMessagesForAnyBatchingAndCredit() {
         Random random = new Random(1);
         publishStretch(OTHER);
         List<Long> wanted = new ArrayList<>();
@@ -216,7 +219,7 @@ class FilteredReadingTest {
     }
 
     @Test
-    void changedFilterReachesAConnectedReader() {
+    void filterChangeAppliesToConnectedConsumer() {
         BatchReader reader = consume("g", 100);
         publish(OTHER);
         reader.awaitOffsets(List.of(0L));
@@ -229,7 +232,7 @@ class FilteredReadingTest {
     }
 
     @Test
-    void changedTtlReachesAConnectedReader() {
+    void ttlChangeAppliesToConnectedConsumer() {
         RecordingSubscriber subscriber = new RecordingSubscriber(1);
         Subscription subscription = fixture.join("g", "", "t", subscriber);
         publishStretch(OTHER);
@@ -272,8 +275,8 @@ class FilteredReadingTest {
         publish(compression, List.of(BRIEF, BRIEF));
         List<Long> alive = List.of(2L, 4L, 5L, 406L, 407L);
 
-        // Check before and after a restart, because a restart makes the log forget which batches were declared to have
-        // no TTL.
+        // Check both before and after a restart. The log remembers only in memory which batches have no TTLs, so expiry
+        // must also work after that information is lost.
         for (int start = 0; start < 2; start++) {
             assertSubscriberGets("", alive);
             consume("", 1).awaitOffsets(alive);
@@ -284,7 +287,7 @@ class FilteredReadingTest {
     }
 
     @Test
-    void scheduledMessagesThatJoinAsOneBatchExpire() {
+    void scheduledMessagesExpireAfterBeingMergedIntoOneBatch() {
         for (int i = 0; i < 2; i++) {
             RecordBatch batch = RecordBatch.of(List.of(Records.record("k", end++ + " ", BRIEF)));
             fixture.broker()
@@ -301,11 +304,11 @@ class FilteredReadingTest {
     }
 
     /**
-     * The batch falsely declares that no record has a TTL. If its expired record is still delivered, the broker did not
-     * read the records.
+     * The broker should not parse a batch whose producer has declared that it contains no TTLs. To observe this, the
+     * test makes a false declaration. The expired record is delivered only if the broker does not parse the batch.
      */
     @Test
-    void batchThatIsDeclaredWithoutATtlStaysUnread() {
+    void batchDeclaredWithoutTtlIsNotScannedForExpiry() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("k", "0 ", BRIEF)));
         batch.stamp(0, RecordBatch.of(List.of(Records.record("k", "0 ", OTHER))).leaderEpoch());
         fixture.broker()
@@ -319,7 +322,7 @@ class FilteredReadingTest {
     }
 
     @Test
-    void fetchGetsPastAnExpiredStretchAndWaitsAtItsEnd() {
+    void longPollSkipsExpiredMessagesAndWaitsForNewOnes() {
         publishStretch(BRIEF);
         fixture.passTime(Duration.ofSeconds(1));
         CompletableFuture<List<Long>> waiting = fetch(Duration.ofSeconds(30));

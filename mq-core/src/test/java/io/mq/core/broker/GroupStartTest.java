@@ -83,7 +83,7 @@ class GroupStartTest {
     }
 
     @Test
-    void whatAMemberWasSentAndDidNotCommitIsSentToTheNextOne() {
+    void uncommittedMessageIsRedeliveredToNextMember() {
         fixture.create("t", 1);
         RecordingSubscriber first = RecordingSubscriber.unlimited();
         Subscription member = join("a", StartPosition.LATEST, first);
@@ -96,7 +96,7 @@ class GroupStartTest {
     }
 
     @Test
-    void whatArrivesForAMemberThatTakesNothingIsSentToTheNextOwner() {
+    void undeliveredMessageGoesToNewOwnerAfterRebalance() {
         fixture.create("t", 2);
         RecordingSubscriber first = new RecordingSubscriber(0);
         Subscription member = join("a", StartPosition.LATEST, first);
@@ -112,7 +112,7 @@ class GroupStartTest {
     }
 
     @Test
-    void whatArrivesForAStalledMemberIsSentToTheNextOne() throws IOException {
+    void stalledMembersMessagesAreDeliveredToNextMember() throws IOException {
         fixture.set("mq.delivery.stall-timeout", "1s").restart();
         fixture.create("t", 1);
         RecordingSubscriber stalled = new RecordingSubscriber(70);
@@ -128,7 +128,7 @@ class GroupStartTest {
     }
 
     @Test
-    void whatArrivedWhileNobodyReadIsSentAfterARestart() throws IOException {
+    void messagesPublishedWhileGroupWasEmptyAreDeliveredAfterRestart() throws IOException {
         fixture.create("t", 2);
         leave(join("a", StartPosition.LATEST, new RecordingSubscriber(0)));
         fixture.publish("t", 0, "m0");
@@ -140,7 +140,7 @@ class GroupStartTest {
     }
 
     @Test
-    void partitionThatIsAddedWhileNobodyReadsIsReadFromItsOldestMessage() {
+    void emptyGroupStartsAddedPartitionAtOldestMessage() {
         fixture.create("t", 1);
         fixture.publish("t", "old");
         fixture.broker().groups().commit("g", "t", 0, 1, "").join();
@@ -152,7 +152,7 @@ class GroupStartTest {
     }
 
     @Test
-    void partitionThatIsAddedWhileAMemberReadsIsReadFromItsOldestMessage() {
+    void activeGroupStartsAddedPartitionAtOldestMessage() {
         fixture.create("t", 1);
         RecordingSubscriber member = RecordingSubscriber.unlimited();
         join("a", StartPosition.LATEST, member);
@@ -174,7 +174,7 @@ class GroupStartTest {
 
     @ParameterizedTest
     @MethodSource("starts")
-    void firstMemberDecidesForThoseWhoComeLater(StartPosition start, long offset) {
+    void startPositionOfLaterMembersIsIgnored(StartPosition start, long offset) {
         fixture.create("t", 1);
         for (int i = 0; i < 4; i++) {
             fixture.publish("t", "m" + i);
@@ -192,7 +192,7 @@ class GroupStartTest {
     }
 
     @Test
-    void startIsAnOffsetLikeACommittedOne() {
+    void initialOffsetBehavesLikeCommittedOffset() {
         fixture.create("t", 1);
         fixture.publish("t", "m");
         leave(join("a", StartPosition.LATEST, new RecordingSubscriber(0)));
@@ -209,7 +209,7 @@ class GroupStartTest {
     }
 
     @Test
-    void groupThatWasDeletedBeginsAnew() {
+    void recreatedGroupGetsNewInitialOffsets() {
         fixture.create("t", 1);
         leave(join("a", StartPosition.EARLIEST, new RecordingSubscriber(0)));
         fixture.publish("t", "m");
@@ -219,7 +219,7 @@ class GroupStartTest {
     }
 
     @Test
-    void groupThatJoinsWhileItIsDeletedHasAnOffsetAllTheSame() {
+    void joinDuringGroupDeletionStillStoresInitialOffset() {
         fixture.create("t", 1);
         Groups groups = fixture.broker().groups();
         for (int i = 0; i < 50; i++) {
@@ -236,7 +236,7 @@ class GroupStartTest {
     }
 
     @Test
-    void newGroupIsToldThatTheDiskIsFullAndOthersGoOn(@TempDir Path other) throws IOException {
+    void fullDiskRejectsNewGroupButServesExistingGroup(@TempDir Path other) throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         fixture.close();
         fixture = new BrokerFixture(other, disk);
@@ -297,7 +297,7 @@ class GroupStartTest {
     }
 
     @Test
-    void groupThatIsJustCommittingDoesNotMakeRoom() throws IOException {
+    void groupWithCommitInFlightIsNotEvicted() throws IOException {
         fixture.set("mq.limits.groups-max", "1").withListener(journal).restart();
         fixture.create("t", 1);
         fixture.publish("t", "m");
@@ -313,7 +313,7 @@ class GroupStartTest {
     }
 
     @Test
-    void groupsThatCameAtOnceForTheSameRoomMakeRoomLater() throws IOException {
+    void excessGroupsFromConcurrentJoinsAreEvictedLater() throws IOException {
         fixture.set("mq.limits.groups-max", "3").withListener(journal).restart();
         fixture.create("t", 1);
         joinAndLeave("g1", "g2", "g3");
@@ -350,7 +350,7 @@ class GroupStartTest {
     }
 
     @Test
-    void groupBeyondTheLimitIsRefused() throws IOException {
+    void groupBeyondTheLimitIsRejected() throws IOException {
         fixture.set("mq.limits.groups-max", "1").restart();
         fixture.create("t", 1);
         join("a", StartPosition.EARLIEST, new RecordingSubscriber(0));

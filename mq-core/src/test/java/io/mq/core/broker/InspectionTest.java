@@ -70,7 +70,7 @@ class InspectionTest {
     }
 
     @Test
-    void soundDirectoryIsSaidToBeSoundAndLeftAsItWas() throws IOException {
+    void intactDirectoryPassesAndIsLeftUnchanged() throws IOException {
         Map<Path, ByteBuffer> before = contents();
 
         assertThat(inspect(root)).isEqualTo(SOUND);
@@ -90,7 +90,7 @@ class InspectionTest {
     }
 
     @Test
-    void damagedSegmentIsNamedWithItsPlace() throws IOException {
+    void corruptSegmentIsReportedWithLocation() throws IOException {
         Path first = files(".log").get(0);
         damage(first, "message 3 ");
 
@@ -101,7 +101,7 @@ class InspectionTest {
     }
 
     @Test
-    void damagedTailIsToldApart() throws IOException {
+    void tornTailIsReportedAsHarmless() throws IOException {
         List<Path> logs = files(".log");
         Path last = logs.get(logs.size() - 1);
         Files.write(last, "torn".getBytes(StandardCharsets.UTF_8), java.nio.file.StandardOpenOption.APPEND);
@@ -112,7 +112,7 @@ class InspectionTest {
     }
 
     @Test
-    void damagedJournalBlockIsNamedWithItsPlace() throws IOException {
+    void corruptJournalBlockIsReportedWithLocation() throws IOException {
         fixture.start();
         for (int i = 0; i < 3; i++) {
             fixture.publish("orders", "journaled " + i);
@@ -137,7 +137,7 @@ class InspectionTest {
     }
 
     @Test
-    void directoryThatIsNoneIsRefused() throws IOException {
+    void rejectsPathThatIsNotADataDirectory() throws IOException {
         assertThat(inspect(root.resolve("journal"))).isEqualTo(DATA_DIRECTORY_UNUSABLE);
         assertThat(errors.toString(StandardCharsets.UTF_8)).startsWith("mq: ").contains("node.properties");
     }

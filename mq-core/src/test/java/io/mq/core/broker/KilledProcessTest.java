@@ -62,14 +62,15 @@ class KilledProcessTest {
     }
 
     @Test
-    void losesNothingAcknowledgedAndGivesTheDirectoryBack() throws Exception {
+    void killLosesNoAcknowledgedMessagesAndReleasesDirectoryLock() throws Exception {
         long acknowledged;
         try (BufferedReader output = process.inputReader()) {
             assertThat(lastOffset(output, ACKNOWLEDGED_MIN)).isEqualTo(ACKNOWLEDGED_MIN - 1);
             assertThat(catchThrowableOfType(StartupException.class, fixture::start)
                             .failure())
                     .isEqualTo(StartupFailure.DATA_DIRECTORY_IN_USE);
-            // Process.destroyForcibly() would close the output stream and discard the unread lines.
+            // Kill through the process handle, because Process.destroyForcibly() would also close the process's output
+            // and discard the unread lines.
             process.toHandle().destroyForcibly();
             process.waitFor();
             acknowledged = Math.max(ACKNOWLEDGED_MIN, lastOffset(output, Integer.MAX_VALUE) + 1);

@@ -65,7 +65,7 @@ class LeadingTest {
     }
 
     @Test
-    void subscriptionsEndAndGroupsAreEmptyWhereTheNodeLeadsNoMore() {
+    void losingLeadershipEndsSubscriptionsAndRemovesMembers() {
         Ending subscriber = join();
 
         leadership.update(false, Optional.empty());
@@ -79,7 +79,7 @@ class LeadingTest {
     }
 
     @Test
-    void subscriptionsAreRefusedUntilItLeadsAgain() {
+    void subscriptionsAreRejectedUntilLeadershipIsRegained() {
         leadership.update(false, Optional.empty());
         assertThatThrownBy(this::join)
                 .isInstanceOfSatisfying(

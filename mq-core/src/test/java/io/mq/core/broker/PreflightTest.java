@@ -13,9 +13,9 @@ class PreflightTest {
     private static final String HOST = "127.0.0.1";
 
     @Test
-    void nodeNeedsTwoClusterPortsAndNoThird() {
-        // The test needs the two ports below the one that the OS assigns. Retry if another process is using one of
-        // them.
+    void requiresExactlyTwoFreeClusterPorts() {
+        // The OS assigns a port N, and the test needs N - 1 and N - 2 to be free. Retry if another process is using
+        // either port.
         await().ignoreExceptions().untilAsserted(() -> {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = taken.getLocalPort();

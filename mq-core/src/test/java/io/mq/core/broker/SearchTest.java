@@ -95,7 +95,7 @@ class SearchTest {
     @ParameterizedTest
     @CsvSource({"1, false, false", "2, true, false", "3, true, true"})
     @Tag("slow")
-    void pagesHaveEachMatchOnceAndByTimeWhateverTheSizes(long seed, boolean isFromDisk, boolean isEncrypted)
+    void pagingReturnsEachMatchOnceInTimeOrderForAnyBatchSize(long seed, boolean isFromDisk, boolean isEncrypted)
             throws IOException {
         if (isEncrypted) {
             broker = fixture.set("mq.encryption.master-key", "00".repeat(32)).restart();
@@ -126,7 +126,7 @@ class SearchTest {
     }
 
     @Test
-    void boundsOfTimeAreInclusive() {
+    void timeBoundsAreInclusive() {
         IntStream.range(0, 9).forEach(i -> publish(i % 3, List.of(Records.record("m" + i))));
         Window window = new Window(
                 Optional.of(BrokerFixture.START.plusSeconds(2)),
@@ -146,7 +146,7 @@ class SearchTest {
 
     @Test
     @Tag("slow")
-    void requestEndsAtItsBudgetAndTheNextGoesOn() {
+    void searchStopsAtScanLimitAndResumesFromCursor() {
         publish(0, List.of(Records.record("needle")));
         Record hay = Records.record("x".repeat(250_000));
         IntStream.range(0, 280).forEach(i -> publish(i % 3, List.of(hay)));
@@ -161,7 +161,7 @@ class SearchTest {
     }
 
     @Test
-    void tailWaitsForAMatchAlsoInAPartitionThatIsAdded() {
+    void waitingTailFindsMatchInNewlyAddedPartition() {
         IntStream.range(0, 3).forEach(i -> publish(i, List.of(Records.record("hit" + i))));
         Findings last = broker.searches().tail(query("hit", 9, ""), 2, LONG).join();
         CompletableFuture<Findings> next =
@@ -177,7 +177,7 @@ class SearchTest {
 
     @Test
     @Tag("slow")
-    void tailThatIsCutShortSaysHowManyOlderMessagesItHasNotLookedAt() {
+    void truncatedTailReportsNumberOfUnsearchedMessages() {
         publish(0, List.of(Records.record("hit")));
         List<Record> hay = List.of(Records.record(" ".repeat(250 << 10)));
         IntStream.range(0, 270).forEach(i -> publish(0, hay));
@@ -192,7 +192,7 @@ class SearchTest {
     }
 
     @Test
-    void cursorOfADeletedTopicIsRefusedByItsSuccessor() {
+    void cursorIsRejectedAfterTopicIsRecreated() {
         String cursor = broker.searches()
                 .tail(query("", 1, ""), 0, Duration.ZERO)
                 .join()
@@ -207,7 +207,7 @@ class SearchTest {
     }
 
     @Test
-    void tailsAreBoundedAndEndWhenTheBrokerDrains() {
+    void concurrentTailsAreLimitedAndEndOnDrain() {
         Supplier<CompletableFuture<Findings>> tail =
                 () -> broker.searches().tail(query("", 1, ""), 0, Duration.ofHours(1));
         List<CompletableFuture<Findings>> tails =

@@ -77,7 +77,7 @@ class SeekTest {
     }
 
     @Test
-    void wholeTopicIsMovedToItsBeginningAndToItsEnd() {
+    void seeksAllPartitionsToEarliestAndLatest() {
         assertThat(seek("t", OptionalInt.empty(), StartPosition.EARLIEST))
                 .containsExactly(new Sought(0, OptionalLong.of(4), 0), new Sought(1, OptionalLong.empty(), 0));
         assertThat(committed("t", 0)).hasValue(0);
@@ -87,20 +87,20 @@ class SeekTest {
     }
 
     @Test
-    void onePartitionIsMovedAndTheOthersStay() {
+    void seekInOnePartitionLeavesOthersUnchanged() {
         seek("t", OptionalInt.of(0), new StartPosition.AtOffset(7));
         assertThat(committed("t", 0)).hasValue(7);
         assertThat(committed("t", 1)).isEmpty();
     }
 
     @Test
-    void topicWithOnePartitionNeedsNotSayWhich() {
+    void partitionIsOptionalForSinglePartitionTopic() {
         seek("single", OptionalInt.empty(), new StartPosition.AtOffset(MESSAGES));
         assertThat(committed("single", 0)).hasValue(MESSAGES);
     }
 
     @Test
-    void groupIsMovedToTheFirstMessageOfATime() {
+    void seekByTimeFindsFirstMessageAtOrAfterThatTime() {
         fixture.passTime(Duration.ofHours(1));
         Published later = fixture.publish("t", 0, "later");
         seek("t", OptionalInt.empty(), new StartPosition.AtTime(later.appendTime()));
@@ -109,7 +109,7 @@ class SeekTest {
     }
 
     @Test
-    void dryRunTellsAndChangesNothing() {
+    void dryRunReturnsResultWithoutChangingOffsets() {
         assertThat(groups.seek(new SeekRequest("g", "t", OptionalInt.empty(), StartPosition.EARLIEST, true))
                         .join())
                 .containsExactly(new Sought(0, OptionalLong.of(4), 0), new Sought(1, OptionalLong.empty(), 0));
@@ -118,7 +118,7 @@ class SeekTest {
     }
 
     @Test
-    void offsetThatIsNotThereIsRefusedWithWhatIs() {
+    void outOfRangeOffsetIsRejectedWithValidRange() {
         BrokerException refusal = refusal("g", "t", OptionalInt.of(0), new StartPosition.AtOffset(MESSAGES + 1));
         assertThat(refusal.reason()).isEqualTo(Reason.OFFSET_OUT_OF_RANGE);
         assertThat(refusal.metadata()).containsEntry("start", "0").containsEntry("end", "10");
@@ -126,7 +126,7 @@ class SeekTest {
     }
 
     @Test
-    void requestThatMakesNoSenseIsRefused() {
+    void rejectsInvalidSeekRequests() {
         StartPosition three = new StartPosition.AtOffset(3);
         assertThat(refusal("g", "t", OptionalInt.empty(), three).reason()).isEqualTo(Reason.INVALID_FIELD);
         assertThat(refusal("g", "t", OptionalInt.of(2), three).reason()).isEqualTo(Reason.PARTITION_NOT_FOUND);
@@ -142,15 +142,16 @@ class SeekTest {
     }
 
     /**
-     * A consumer commits continuously. Whenever it has received all messages, the group seeks back to the beginning.
+     * Races commits against seeks. One thread keeps committing the end offset, while the test repeatedly delivers all
+     * messages and then seeks back to the beginning. No commit may undo a seek.
      */
     @Test
     @Tag("slow")
-    void noCommitOfWhatWasSentBeforeGetsPastASeek() {
+    void staleCommitCannotUndoSeek() {
         RecordingSubscriber subscriber = new RecordingSubscriber(0);
         Subscription subscription = fixture.join("g", "c1", "t", subscriber);
-        // Seek once in advance. Until a group's first seek, the broker accepts commits even of undelivered offsets, so
-        // the first round would prove nothing.
+        // Seek once before the loop. Before a group's first seek, the broker accepts a commit even for undelivered
+        // messages. The first round could then proceed before any message was delivered, and would prove nothing.
         seek("t", OptionalInt.of(0), StartPosition.EARLIEST);
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {
@@ -185,7 +186,7 @@ class SeekTest {
     }
 
     @Test
-    void anotherGroupThanAllowedIsRefused() throws IOException {
+    void rejectsSeekThatWouldExceedGroupLimit() throws IOException {
         fixture.set("mq.limits.groups-max", "1");
         groups = fixture.restart().groups();
         assertThat(refusal("another", "t", OptionalInt.of(0), StartPosition.EARLIEST)

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command is rejected before it is journaled if it has a value that could not be stored unchanged later. */
+/**
+ * Tests values that the journal or the checkpoint cannot store unchanged, such as overlong names. The broker must
+ * reject them before it journals the command.
+ */
 class StorableCommandsTest {
 
     @TempDir
@@ -57,7 +60,7 @@ class StorableCommandsTest {
     }
 
     @Test
-    void rolesBeyondWhatCanBeStoredAreRefusedWithTheLimit() {
+    void oversizedRoleListIsRejectedWithSizeLimit() {
         assertThat(put(user("ada", 1771)).join()).isTrue();
 
         assertThatThrownBy(() -> put(user("bob", 1772)))
@@ -66,7 +69,7 @@ class StorableCommandsTest {
     }
 
     @Test
-    void entryThatOlderNodesCannotSaveNeedsTheirUpgrade() {
+    void largeAccessEntryRequiresNewerFeatureLevel() {
         assertThat(new PutAccessEntryCommand(user("ada", 850), Expected.ANYTHING)
                         .type()
                         .level())
@@ -78,7 +81,7 @@ class StorableCommandsTest {
     }
 
     @Test
-    void nameThatTheJournalWouldChangeDeletesNobodyElseInAReplay() throws IOException {
+    void deletingMalformedNameDoesNotDeleteAnotherUserOnReplay() throws IOException {
         StateImage before = fixture.store().load();
         put(user("who?", 1)).join();
         fixture.broker().accessEntries().delete(user("who\uD800", 1).key()).join();
@@ -91,7 +94,7 @@ class StorableCommandsTest {
     }
 
     @Test
-    void deadLetterTopicWhoseNameWouldBeTooLongIsRefused() {
+    void rejectsOverlongDeadLetterTopicName() {
         Topics topics = fixture.broker().topics();
         Topic topic =
                 topics.create("t".repeat(246), 1, TopicConfig.DEFAULTS).join().topic();

@@ -13,7 +13,7 @@ class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/reference/configuration.md");
 
     @Test
-    void theReferenceListsEveryKeyAsTheCodeHasIt() throws IOException {
+    void referencePageMatchesSettingDefinitions() throws IOException {
         List<String> expected =
                 Settings.all().stream().map(ConfigurationPageTest::row).toList();
 

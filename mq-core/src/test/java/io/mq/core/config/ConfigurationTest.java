@@ -32,7 +32,10 @@ class ConfigurationTest {
         return Settings.all().stream();
     }
 
-    /** Returns all settings except those that accept any text and are validated later. */
+    /**
+     * Returns the settings whose parsers can reject a value. The other settings accept any text, and are validated
+     * later.
+     */
     private static Stream<Setting<?>> settingsWithBadValues() {
         Set<String> anyText = Set.of("path", "path or URL", "text", "key");
         return settings().filter(setting -> !anyText.contains(setting.type()));
@@ -40,7 +43,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void defaultOfEverySettingIsAValueOfIt(Setting<?> setting) {
+    void everySettingHasValidDefault(Setting<?> setting) {
         Configuration configuration = read(Map.of());
         assertThat(configuration.get(setting)).isEqualTo(setting.parse(setting.defaultText()));
         assertThat(configuration.isGiven(setting)).isFalse();
@@ -48,7 +51,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void everySettingSaysWhatItIs(Setting<?> setting) {
+    void everySettingHasWellFormedKeyAndDescription(Setting<?> setting) {
         assertThat(setting.key()).matches("mq(\\.[a-z]+(-[a-z]+)*)+");
         assertThat(setting.type()).isNotBlank();
         assertThat(setting.bounds()).isNotBlank();
@@ -57,7 +60,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("settingsWithBadValues")
-    void badValueIsRefusedWithKeyValueTypeAndBounds(Setting<?> setting) {
+    void badValueIsRejectedWithKeyValueTypeAndBounds(Setting<?> setting) {
         assertThat(refusal(Map.of(setting.key(), "no such thing")))
                 .hasMessageContainingAll(
                         setting.key() + "=no such thing", "expected: " + setting.type(), setting.bounds());
@@ -65,7 +68,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("settingsWithBadValues")
-    void emptyValueIsRefusedUnlessItIsTheDefault(Setting<?> setting) {
+    void emptyValueIsRejectedUnlessItIsTheDefault(Setting<?> setting) {
         if (setting.defaultText().isEmpty()) {
             return;
         }
@@ -74,7 +77,7 @@ class ConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void shownBoundsAreTheEnforcedOnes(Setting<?> setting) {
+    void documentedBoundsAreEnforced(Setting<?> setting) {
         if (!Set.of("number", "bytes", "duration").contains(setting.type())
                 || setting.bounds().contains(" or ")) {
             return;
@@ -92,7 +95,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void replicationFactorIsOneThatOneMoreNodeWouldNotMakeSafer() {
+    void replicationFactorMustBeOdd() {
         assertThat(read(Map.of("mq.cluster.replication-factor", "5")).get(ClusterSettings.REPLICATION_FACTOR))
                 .isEqualTo(5);
         assertThat(refusal(Map.of("mq.cluster.replication-factor", "4")))
@@ -100,25 +103,25 @@ class ConfigurationTest {
     }
 
     @Test
-    void unknownKeyIsRefusedByItsName() {
+    void errorNamesUnknownKey() {
         assertThat(refusal(Map.of("mq.journal.fileBytes", "1")))
                 .hasMessageContaining("unknown key mq.journal.fileBytes");
     }
 
     @Test
-    void keysOfOthersAreIgnored() {
+    void keysWithoutMqPrefixAreIgnored() {
         assertThat(read(Map.of("java.home", "x", "payara.x", "y")).isGiven(NodeSettings.DATA_DIR))
                 .isFalse();
     }
 
     @Test
-    void everyMistakeIsNamedAtOnce() {
+    void allErrorsAreReportedTogether() {
         assertThat(refusal(Map.of("mq.x", "1", "mq.limits.topics-max", "0", "mq.addr", "here")))
                 .hasMessageContainingAll("unknown key mq.x", "mq.limits.topics-max=0", "mq.addr=here");
     }
 
     @Test
-    void refusalNamesTheNextStep() {
+    void errorPointsToReferencePage() {
         assertThat(refusal(Map.of("mq.x", "1"))).hasMessageContaining("see docs/reference/configuration.md");
     }
 
@@ -129,14 +132,14 @@ class ConfigurationTest {
     }
 
     @Test
-    void givenValueIsUsedAndKnownToBeGiven() {
+    void explicitValueIsUsedAndMarkedAsGiven() {
         Configuration configuration = read(Map.of("mq.topic.retention", "7d"));
         assertThat(configuration.get(RetentionSettings.RETENTION)).isEqualTo(Duration.ofDays(7));
         assertThat(configuration.isGiven(RetentionSettings.RETENTION)).isTrue();
     }
 
     @Test
-    void foreverIsTheTopicsForever() {
+    void defaultRetentionIsUnlimited() {
         assertThat(read(Map.of()).get(RetentionSettings.RETENTION)).isEqualTo(TopicConfig.FOREVER);
         assertThat(read(Map.of()).get(RetentionSettings.RETENTION_BYTES)).isEqualTo(TopicConfig.UNLIMITED);
     }
@@ -149,7 +152,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void everyStartupFailureHasAnExitStatusOfItsOwn() {
+    void startupFailuresHaveDistinctExitStatuses() {
         assertThat(StartupFailure.values())
                 .extracting(StartupFailure::exitStatus)
                 .doesNotHaveDuplicates();

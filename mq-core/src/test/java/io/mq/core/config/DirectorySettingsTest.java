@@ -45,7 +45,7 @@ class DirectorySettingsTest {
     }
 
     @Test
-    void everythingElseIsStrongerThanWhatTheDirectoryBringsAlong() throws IOException {
+    void dataDirectorySettingsHaveLowestPrecedence() throws IOException {
         write("mq.node-id=directory\nmq.log-level=error\nmq.limits.topics-max=7");
         Path file = Files.writeString(directory.resolve("mq.properties"), "mq.log-level=debug");
 
@@ -57,7 +57,7 @@ class DirectorySettingsTest {
     }
 
     @Test
-    void relativePathStartsAtTheFilesOwnFolder() throws IOException {
+    void relativePathIsResolvedAgainstSettingsFileDirectory() throws IOException {
         write("mq.cluster.tls.keystore=node.p12\nmq.cluster.tls.truststore=${HOME}/authority.p12\nmq.cluster.stack=");
 
         Configuration configuration = read(Map.of("HOME", "/home/me"));
@@ -80,19 +80,19 @@ class DirectorySettingsTest {
     }
 
     @Test
-    void fileNamesNeitherItsDataDirectoryNorAnotherFile() throws IOException {
+    void settingsFileCannotSetDataDirOrConfig() throws IOException {
         write("mq.data-dir=/srv\nmq.config=more.properties");
 
         assertThat(refusal()).contains("mq.data-dir=/srv cannot be set", "mq.config=more.properties cannot be set");
     }
 
     @Test
-    void folderWithoutItsFileIsNoOpenNode() {
+    void securityDirectoryWithoutSettingsFileFailsStartup() {
         assertThat(refusal()).contains(folder + "/mq.properties: there is no such file");
     }
 
     @Test
-    void pathThatNamesNothingIsRefusedWithItsFile() throws IOException {
+    void undefinedReferenceInPathIsRejectedWithFileName() throws IOException {
         write("mq.cluster.stack=${NONE}/stack.xml");
 
         assertThat(refusal()).contains(folder + "/mq.properties: mq.cluster.stack=${NONE}/stack.xml refers to ${NONE}");

@@ -33,7 +33,7 @@ class ParsersTest {
         "1GiB, 1073741824",
         "2tib, 2199023255552"
     })
-    void bytesAreReadWithTheirUnit(String text, long expected) {
+    void parsesSizesWithUnits(String text, long expected) {
         assertThat(Parsers.bytes(0, Long.MAX_VALUE).apply(text)).isEqualTo(expected);
     }
 
@@ -52,30 +52,30 @@ class ParsersTest {
                 "9999999TiB ",
                 "99999999999999999TiB"
             })
-    void bytesThatAreNoneAreRefused(String text) {
+    void rejectsInvalidSizes(String text) {
         assertRefused(Parsers.bytes(0, 1L << 40), text);
     }
 
     @ParameterizedTest
     @CsvSource({"250ms, PT0.25S", "10s, PT10S", "5m, PT5M", "2h, PT2H", "7d, PT168H", "7 D, PT168H", "0s, PT0S"})
-    void timeSpansAreReadWithTheirUnit(String text, Duration expected) {
+    void parsesDurationsWithUnits(String text, Duration expected) {
         assertThat(Parsers.duration(Duration.ZERO, FOREVER).apply(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10", "s", "-1s", "1.5s", "1w", "1us", "PT10S", "forever", "999999999999999999d"})
-    void timeSpansThatAreNoneAreRefused(String text) {
+    void rejectsInvalidDurations(String text) {
         assertRefused(Parsers.duration(Duration.ZERO, FOREVER), text);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1.0", "1k", "--1", "+1", "0x1", "1234567890", "one"})
-    void numbersThatAreNoneAreRefused(String text) {
+    void rejectsInvalidIntegers(String text) {
         assertRefused(Parsers.integer(Integer.MIN_VALUE, Integer.MAX_VALUE), text);
     }
 
     @Test
-    void boundsAreIncludedAndNothingBeyondThem() {
+    void boundsAreInclusive() {
         assertThat(Parsers.integer(-2, 3).apply("-2")).isEqualTo(-2);
         assertThat(Parsers.integer(-2, 3).apply("3")).isEqualTo(3);
         assertRefused(Parsers.integer(-2, 3), "-3");
@@ -92,7 +92,7 @@ class ParsersTest {
     }
 
     @Test
-    void unlimitedAndForeverAreWords() {
+    void parsesUnlimitedAndForever() {
         assertThat(Parsers.bytesOrUnlimited(1).apply("unlimited")).isEqualTo(Long.MAX_VALUE);
         assertThat(Parsers.bytesOrUnlimited(1).apply("1GiB")).isEqualTo(1L << 30);
         assertRefused(Parsers.bytesOrUnlimited(1), "0");
@@ -104,7 +104,7 @@ class ParsersTest {
     }
 
     @Test
-    void timeSpanThatMillisecondsCannotCountIsRefused() {
+    void rejectsDurationThatOverflowsMilliseconds() {
         assertRefused(Parsers.durationOrForever(Duration.ofSeconds(1), FOREVER), "999999999999d");
     }
 }

@@ -65,7 +65,7 @@ class ProcessSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void fileIsReadWithAByteOrderMarkAndWithout(String charset) {
+    void readsFileWithOrWithoutByteOrderMark(String charset) {
         String text = "mq.node-id = n1\r\nmq.data-dir = /srv/müller\r\n";
         for (String mark : List.of("\uFEFF", "")) {
             Configuration configuration = readFile((mark + text).getBytes(Charset.forName(charset)));
@@ -75,7 +75,7 @@ class ProcessSourceTest {
     }
 
     @Test
-    void lineInLatin1IsReadWhateverTheOthersAreIn() {
+    void readsLatin1File() {
         Configuration configuration =
                 readFile("# größer\nmq.data-dir=/srv/müller\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/müller"));
@@ -96,7 +96,7 @@ class ProcessSourceTest {
                 "mq.data-dir=/srv/\\\n    my data",
                 "other.program=x\rmq.data-dir=/srv/my data\r",
             })
-    void valueIsWhatPeopleMean(String line) {
+    void acceptsCommonQuotingAndWhitespaceVariants(String line) {
         assertThat(readFile(line).get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/my data"));
     }
 
@@ -113,7 +113,7 @@ class ProcessSourceTest {
                 "/srv/${mq.node-id}|/srv/n1",
                 "/srv/~/a$b|/srv/~/a$b"
             })
-    void nameInAValueStandsForItsOwn(String text, Path expected) {
+    void expandsReferencesAndTildeInValues(String text, Path expected) {
         Map<String, String> environment = Map.of("HOME", "/home/me", "MQ_NODE_ID", "n1");
         assertThat(readFile(("mq.data-dir=" + text).getBytes(StandardCharsets.UTF_8), environment)
                         .get(NodeSettings.DATA_DIR))
@@ -124,7 +124,7 @@ class ProcessSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"${HOM}/mq", "$HOME/mq", "/srv/$(POD_NAME)", "/srv/${HOME", "${mq.data-dir}/x", "${}/mq"})
-    void expressionThatStandsForNothingIsRefused(String text) {
+    void rejectsUnresolvableReference(String text) {
         assertThat(refusal(() -> read(Map.of("mq.data-dir", text), Map.of("HOME", "/home/me"))))
                 .contains("mq.data-dir=" + text);
     }
@@ -144,12 +144,12 @@ class ProcessSourceTest {
                 "mq.data-dir=C:\\temp|contains an invisible character",
                 "mq.storage.segment-bytes=64MB|MiB"
             })
-    void mistakeInAFileIsNamedWithWhatWouldBeRight(String line, String complaint) {
+    void errorInFileIsReportedWithHint(String line, String complaint) {
         assertThat(refusal(() -> readFile(line))).contains(complaint);
     }
 
     @Test
-    void lastLineOfAKeyCounts() {
+    void lastValueOfDuplicateKeyWins() {
         assertThat(readFile("mq.node-id=a\nmq.node-id=b").get(NodeSettings.NODE_ID))
                 .isEqualTo("b");
     }
@@ -161,7 +161,7 @@ class ProcessSourceTest {
     }
 
     @Test
-    void emptyVariableCountsAsNone() {
+    void blankEnvironmentVariableCountsAsUnset() {
         Map<String, String> environment = Map.of("MQ_NODE_ID", "", "MQ_LIMITS_TOPICS_MAX", " ", "MQ_CONFIG", "");
         Configuration configuration = readFile("mq.node-id=a".getBytes(StandardCharsets.UTF_8), environment);
         assertThat(configuration.get(NodeSettings.NODE_ID)).isEqualTo("a");
@@ -169,12 +169,12 @@ class ProcessSourceTest {
     }
 
     @Test
-    void emptyDataDirectoryIsNotTheWorkingDirectory() {
+    void rejectsEmptyDataDirSetting() {
         assertThat(refusal(() -> read(Map.of("mq.data-dir", ""), NOTHING))).contains("mq.data-dir= is empty");
     }
 
     @Test
-    void variableIsReadAsAFileIs() {
+    void environmentValueIsTrimmedAndUnquoted() {
         Map<String, String> environment = Map.of("MQ_DATA_DIR", "\"/srv/my data\"\n", "MQ_LOG_LEVEL", " debug\n");
         Configuration configuration = read(NOTHING, environment);
         assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/my data"));
@@ -182,7 +182,7 @@ class ProcessSourceTest {
     }
 
     @Test
-    void mistypedVariableIsRefusedAndOneOfOthersIsNot() {
+    void rejectsMistypedVariableButIgnoresUnrelatedVariables() {
         assertThat(refusal(() -> read(NOTHING, Map.of("MQ_DATADIR", "/srv"))))
                 .contains("unknown environment variable MQ_DATADIR, the nearest is MQ_DATA_DIR");
         Map<String, String> kubernetes = Map.of(
@@ -197,7 +197,7 @@ class ProcessSourceTest {
     }
 
     @Test
-    void systemPropertyComesBeforeTheEnvironmentAndThatBeforeTheFile() {
+    void precedenceIsSystemPropertyThenEnvironmentThenFile() {
         byte[] file = "mq.node-id=file\nmq.log-level=error\nmq.addr=:1".getBytes(StandardCharsets.UTF_8);
         Configuration configuration = readFile(file, Map.of("MQ_NODE_ID", "variable", "MQ_CONFIG", "/none"));
         assertThat(configuration.get(NodeSettings.NODE_ID)).isEqualTo("variable");
@@ -205,7 +205,7 @@ class ProcessSourceTest {
     }
 
     @Test
-    void fileThatCannotBeReadIsNamedWithTheCause() {
+    void unreadableFileIsReportedWithCause() {
         assertThat(refusal(() -> read(Map.of("mq.config", directory + "/none"), NOTHING)))
                 .contains("none: there is no such file");
         assertThat(refusal(() -> read(Map.of("mq.config", directory.toString()), NOTHING)))

@@ -45,7 +45,7 @@ class RequestOriginTest {
                 "192.0.2.1   | Forwarded: for=198.51.100.1 & X-Forwarded-For: 203.0.113.7     | 192.0.2.1",
                 "192.0.2.1   | Accept: */*                                                    | 192.0.2.1"
             })
-    void clientIsTheLastAddressThatIsNoTrustedProxy(String peer, String headers, String client) {
+    void clientIsRightmostUntrustedAddress(String peer, String headers, String client) {
         assertThat(origin(peer, headers).address()).isEqualTo(client);
     }
 
@@ -63,14 +63,14 @@ class RequestOriginTest {
                 "192.0.2.1 | X-Forwarded-Host: [::1] & X-Forwarded-Port: 81            | http://[::1]:81/a%20b",
                 "192.0.2.1 | Forwarded: for=203.0.113.7;proto=https;host=\"a.example:8\" | https://a.example:8/a%20b"
             })
-    void externalUrlIsTheOneThatTrustedProxiesReport(String peer, String headers, String url) {
+    void externalUrlComesFromTrustedProxyHeaders(String peer, String headers, String url) {
         assertThat(origin(peer, headers).external(URI.create("http://node:8080/a%20b")))
                 .isEqualTo(url);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"proxy.example", "10.0.0.0/33", "10.0.0", "10.0.0.256", "::1/", "*"})
-    void settingTakesOnlyAddressesAndRanges(String entry) {
+    void trustedProxiesMustBeIpAddressesOrCidrRanges(String entry) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TrustedProxies.parse("::1, " + entry))
                 .withMessageContaining(entry);

@@ -17,7 +17,7 @@ class SettingsTest {
 
     /** Fails if a new group of settings is not registered in {@link Settings}. */
     @Test
-    void everySettingThatIsDeclaredIsOneOfAll() throws IllegalAccessException {
+    void everyDeclaredSettingIsRegistered() throws IllegalAccessException {
         List<Setting<?>> declared = new ArrayList<>();
         for (JavaClass type : new ClassFileImporter()
                 .withImportOption(new DoNotIncludeTests())
@@ -40,7 +40,7 @@ class SettingsTest {
                 + " MQ_CLUSTER_TLS_KEYSTORE_PASSWORD_FILE",
         "mq.limits.message-bytes-max, --limits-message-bytes-max, MQ_LIMITS_MESSAGE_BYTES_MAX"
     })
-    void optionAndEnvironmentVariableAreSpelledAsTheKey(String key, String option, String variable) {
+    void optionAndEnvironmentVariableAreDerivedFromKey(String key, String option, String variable) {
         Setting<?> setting = Settings.all().stream()
                 .filter(each -> each.key().equals(key))
                 .findFirst()

@@ -19,14 +19,14 @@ class SocketAddressesTest {
         "[fe80::1%2]:1, fe80::1%2, 1",
         "[::ffff:10.0.0.1]:80, ::ffff:10.0.0.1, 80"
     })
-    void hostAndPortAreRead(String text, String host, int port) {
+    void parsesHostAndPort(String text, String host, int port) {
         assertThat(SocketAddresses.parse(text)).isEqualTo(new HostAndPort(host, port));
         assertThat(SocketAddresses.parse(text)).hasToString(text);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {":8080", "*:8080"})
-    void noHostAndStarMeanAllInterfaces(String text) {
+    void emptyHostOrAsteriskMeansAllInterfaces(String text) {
         assertThat(SocketAddresses.parse(text)).isEqualTo(new HostAndPort("", 8080));
     }
 
@@ -49,7 +49,7 @@ class SocketAddressesTest {
                 "[::1:80",
                 "http://a:80"
             })
-    void anythingElseIsRefused(String text) {
+    void rejectsMalformedAddress(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SocketAddresses.parse(text))
                 .withMessageMatching("(is not of the form host:port|has a port above).*");

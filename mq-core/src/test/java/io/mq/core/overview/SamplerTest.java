@@ -100,7 +100,7 @@ class SamplerTest {
     }
 
     @Test
-    void historyHasTheAverageOfAStepAndTheSampleThatOfTheLastSeconds() {
+    void historyAveragesWholeStepWhileSampleShowsLatestRate() {
         own = new Traffic(64, 8);
         assertThat(sampleAfter(2).rateOf(TOPIC)).isEqualTo(new Traffic(32, 4));
         step();
@@ -121,7 +121,7 @@ class SamplerTest {
     }
 
     @Test
-    void nodeThatAppearsOrStartsAgainMakesNoBurst() {
+    void newOrRestartedNodeCausesNoRateSpike() {
         for (int count : new int[] {9_000, 9_030, 0, 60}) {
             reports = Map.of("n2", new NodeReport(Map.of(1, new Traffic(count, 0)), Map.of()));
             step();
@@ -165,7 +165,7 @@ class SamplerTest {
     }
 
     @Test
-    void largeSampleServesAgainUntilItIsOldOrLacksAGroup() {
+    void largeSampleIsCachedUntilItExpiresOrGroupIsAdded() {
         IntStream.range(0, 2_000).forEach(i -> setLag("g" + i, 1, 1));
         Sample first = sampleAfter(0);
 
@@ -176,7 +176,7 @@ class SamplerTest {
     }
 
     @Test
-    void oldestLagComesFirst() {
+    void lagConcernsAreSortedOldestFirst() {
         setLag("a", 5_000, 59);
         setLag("b", 1, 60);
         assertThat(new Attention(sampleAfter(0)).summary()).isEqualTo("All is well.");

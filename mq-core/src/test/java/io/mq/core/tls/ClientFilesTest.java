@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Common PEM formats are accepted. For an unusable file, the error names the setting, file, cause and next step. */
+/**
+ * Tests loading the certificate files for TLS with clients. Common PEM formats must be accepted. The error for an
+ * unusable file must name the setting, the file, the cause and the fix.
+ */
 class ClientFilesTest {
 
     private static final String CERTIFICATE = "mq.tls.certificate";
@@ -84,7 +87,7 @@ class ClientFilesTest {
         "PKCS#1, rsa, rsa -traditional",
         "PKCS#8 of an Edwards curve, edwards, pkcs8 -topk8 -nocrypt",
     })
-    void privateKeyIsTakenInEachForm(String form, String name, String conversion) throws Exception {
+    void acceptsEachPrivateKeyFormat(String form, String name, String conversion) throws Exception {
         openSsl.run("%s -in %s.key -out key".formatted(conversion, name));
 
         assertThat(shown(read(CERTIFICATE, name + ".pem", KEY, "key", PASSWORD, "password")))
@@ -93,7 +96,7 @@ class ClientFilesTest {
     }
 
     @Test
-    void curveMayStandBeforeTheKey() throws Exception {
+    void acceptsEcParametersBlockBeforeKey() throws Exception {
         openSsl.run("ecparam -name prime256v1 -out curve");
         openSsl.run("ec -in server.key -no_public -out key");
         openSsl.join("curve-and-key", "curve", "key");
@@ -102,7 +105,7 @@ class ClientFilesTest {
     }
 
     @Test
-    void chainIsPutInOrder() throws Exception {
+    void unorderedCertificatesAreSortedIntoChain() throws Exception {
         openSsl.join("mixed.pem", "root.pem", "server.key", "between.pem", "server.pem");
 
         assertThat(shown(read(CERTIFICATE, "mixed.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
@@ -110,7 +113,7 @@ class ClientFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void fileMayComeFromAnotherSystem(String charset) throws Exception {
+    void acceptsPemWithByteOrderMarkCrlfAndExtraText(String charset) throws Exception {
         String text = "\uFEFFBag Attributes\n    friendlyName: server\nCertificate:\n"
                 + Files.readString(openSsl.file("chain.pem")) + "\n\n" + Files.readString(openSsl.file("server.key"));
         Files.writeString(openSsl.file("windows.pem"), text.replace("\n", "\r\n"), Charset.forName(charset));
@@ -119,7 +122,7 @@ class ClientFilesTest {
     }
 
     @Test
-    void whatCannotBeUsedIsNamedWithTheNextStep() throws Exception {
+    void unusableFileIsRejectedWithCauseAndFix() throws Exception {
         openSsl.join("gap.pem", "server.pem", "root.pem", "server.key");
         openSsl.join("two.pem", "server.pem", "server.key", "rsa.key");
         openSsl.run("pkcs8 -topk8 -in server.key -out closed.key -passout file:password");
@@ -152,7 +155,7 @@ class ClientFilesTest {
     }
 
     @Test
-    void pkcs12IsTakenToo() throws Exception {
+    void acceptsPkcs12File() throws Exception {
         openSsl.run("pkcs12 -export -inkey server.key -in chain.pem -out server.p12 -passout file:password");
 
         assertThat(shown(read(CERTIFICATE, "server.p12", PASSWORD, "password")))
@@ -160,7 +163,7 @@ class ClientFilesTest {
     }
 
     @Test
-    void certificateAndKeyMayChangeOneAfterTheOther() throws Exception {
+    void oldCertificateStaysInUseUntilBothCertificateAndKeyAreReplaced() throws Exception {
         copy("server.pem", "live.pem");
         copy("server.key", "live.key");
         LiveCertificates live = read(CERTIFICATE, "live.pem", KEY, "live.key");

@@ -60,8 +60,8 @@ class LiveCertificatesTest {
     }
 
     /**
-     * Offers the six-day certificate before it is valid, and returns the problem that is reported until it becomes
-     * valid.
+     * Reloads the six-day certificate when its start time is still {@code early} away, and returns the problem reported
+     * at that time. Also checks that the certificate is used once it becomes valid.
      */
     private Optional<String> problemWhileEarlyBy(Duration early) {
         LiveCertificates live = serving(ninetyDays);
@@ -80,12 +80,12 @@ class LiveCertificatesTest {
     }
 
     @Test
-    void certificateThatIsSlightlyAheadIsLoadedWhenItStarts() {
+    void certificateValidInSecondsIsDeferredWithoutWarning() {
         assertThat(problemWhileEarlyBy(Duration.ofSeconds(5))).isEmpty();
     }
 
     @Test
-    void certificateThatIsFarAheadIsReportedUntilItStarts() {
+    void certificateValidTomorrowIsDeferredWithWarning() {
         assertThat(problemWhileEarlyBy(Duration.ofDays(1)).orElseThrow()).contains("is valid from");
     }
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Problems with a node's certificates are reported at startup, with the setting, the file and the next step. */
+/**
+ * Tests loading the certificate files for TLS between nodes. An unusable file must fail the startup with an error that
+ * names the setting, the file and the fix.
+ */
 @Tag("slow")
 class NodeFilesTest {
 
@@ -52,12 +55,12 @@ class NodeFilesTest {
     }
 
     @Test
-    void withoutSettingsThereIsNone() {
+    void noCertificatesAreLoadedWithoutSettings() {
         assertThat(TestAuthority.certificates(Map.of())).isEmpty();
     }
 
     @Test
-    void certificateOfTheTrustedAuthorityIsTaken() {
+    void acceptsCertificateFromTrustedCa() {
         assertThat(authority.certificates()).isPresent();
         assertThat(TestAuthority.certificates(with(TRUSTSTORE_PASSWORD, authority.file("password"))))
                 .isPresent();
@@ -66,7 +69,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void halfOfTheSettingsIsNotEnough() {
+    void rejectsIncompleteSettings() {
         for (String missing : new String[] {KEYSTORE, TRUSTSTORE}) {
             Map<String, String> settings = authority.settings();
             settings.remove(missing);
@@ -81,7 +84,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void fileThatIsNotThereIsNamed() {
+    void errorNamesMissingFile() {
         Path missing = directory.resolve("missing");
         for (String key : new String[] {KEYSTORE, KEYSTORE_PASSWORD, TRUSTSTORE, TRUSTSTORE_PASSWORD}) {
             assertRefused(with(key, missing), key + "=" + missing + " cannot be read (NoSuchFileException)");
@@ -89,7 +92,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void wrongPasswordIsNotShown() throws Exception {
+    void errorDoesNotRevealWrongPassword() throws Exception {
         Path wrong = Files.writeString(directory.resolve("wrong"), "surely-not-this");
         assertRefused(
                 with(KEYSTORE_PASSWORD, wrong), KEYSTORE, "cannot be opened with the password in", wrong.toString());
@@ -98,7 +101,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void whatIsNoKeystoreIsSaid() throws Exception {
+    void invalidKeystoreOrTruststoreIsRejectedWithCause() throws Exception {
         Path text = Files.writeString(directory.resolve("text"), "certificate");
         assertRefused(with(KEYSTORE, text), KEYSTORE + "=" + text, "is neither a PEM nor a PKCS12 file");
         assertRefused(with(KEYSTORE, authority.file("trusted.p12")), KEYSTORE, "holds 0 private keys");
@@ -107,7 +110,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void certificateThatTheOthersWouldRefuseIsRefusedAtOnce() {
+    void rejectsOwnCertificateWithUntrustedCaOrWrongHost() {
         assertRefused(
                 with(TRUSTSTORE, other.file("trusted.p12")),
                 KEYSTORE,
@@ -118,7 +121,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void filesThatCannotBeUsedChangeNothing() throws Exception {
+    void reloadOfInvalidFilesKeepsCurrentCertificates() throws Exception {
         TestAuthority mine = TestAuthority.create(directory.resolve("mine"));
         LiveCertificates certificates = mine.certificates().orElseThrow();
         X509Certificate[] before = certificates.trustManager().getAcceptedIssuers();
@@ -144,7 +147,7 @@ class NodeFilesTest {
     }
 
     @Test
-    void handshakeThatHasBegunEndsWithItsOwnKey() {
+    void handshakeInProgressKeepsItsKeyAfterRenewal() {
         X509ExtendedKeyManager old = authority.certificates().orElseThrow().keyManager();
         RenewableKeyManager keys = new RenewableKeyManager(old);
         String begun = keys.chooseEngineServerAlias("EC", null, null);

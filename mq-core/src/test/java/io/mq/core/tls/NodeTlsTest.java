@@ -59,7 +59,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void authorityOfTheNodesIsNoneForClients() {
+    void rejectsNodeCaAsClientCa() {
         for (String authority : List.of("nodes.pem", "below.pem")) {
             assertThatThrownBy(() ->
                             of("mq.tls.client-authority", files.file(authority).toString()))
@@ -73,7 +73,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoHasACertificateOfTheirAuthorityIsANode() {
+    void onlyCertificateFromNodeCaIdentifiesNode() {
         NodeTls tls = of();
 
         assertThat(tls.peers().isNode(chain(tls.forNodes().orElseThrow()))).isTrue();
@@ -84,7 +84,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void nodeIsOneNoLongerThanItsCertificateIsValid() {
+    void cachedNodeValidationExpiresWithCertificate() {
         LiveCertificates nodes = of().forNodes().orElseThrow();
         Instant[] now = {nodes.end().minusSeconds(1)};
         InstantSource clock = () -> now[0];
@@ -97,7 +97,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void clusterWithTlsForClientsAloneDoesNotStart() {
+    void clientTlsInClusterRequiresNodeCertificates() {
         Map<String, String> settings =
                 Map.of("mq.tls.certificate", files.file("server.both").toString(), "mq.cluster.addr", "127.0.0.1:7800");
 

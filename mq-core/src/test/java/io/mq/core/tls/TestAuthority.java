@@ -61,7 +61,7 @@ public final class TestAuthority {
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC",
-                // The default of 10,000 rounds for each key and certificate takes most of keytool's time.
+                // Use one iteration of password hashing, because the default of 10,000 takes most of keytool's time.
                 "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
                 "-J-Dkeystore.pkcs12.macIterationCount=1",

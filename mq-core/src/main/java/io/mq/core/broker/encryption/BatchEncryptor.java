@@ -47,8 +47,8 @@ public final class BatchEncryptor {
     }
 
     /**
-     * Returns the topic's key in this shard, or empty if none has been journaled yet. If the key is missing and this
-     * node is the leader, also starts creating the key, which a later call returns.
+     * Returns the topic's encryption key in this shard, or empty if the topic has no key yet. If there is no key and
+     * this node leads the shard, starts creating a key in the background, so that a later call finds it.
      */
     Optional<TopicKey> keyOf(Shard shard, int topicId) {
         Optional<TopicKey> known = shard.state().keys().ofTopic(topicId);
@@ -59,8 +59,9 @@ public final class BatchEncryptor {
     }
 
     /**
-     * Creates a topic key and submits it to the journal, ahead of any batch encrypted with it. If the key fails to
-     * commit, the shard rejects those batches and the next publish creates a new key.
+     * Creates a topic key and submits it to the journal. The caller can use the key immediately, because its batches
+     * will follow the key in the journal. If the key fails to commit, the shard rejects those batches, and the next
+     * publish creates a new key.
      */
     private TopicKey add(Shard shard, int topicId) {
         Place place = new Place(shard.number(), topicId);
@@ -71,8 +72,8 @@ public final class BatchEncryptor {
             if (known.isPresent()) {
                 return known.get();
             }
-            // Wrap the topic key with the master key that the shard uses, because all nodes have that master key. It
-            // may differ from the first master key configured on this node.
+            // Wrap (encrypt) the topic key with the shard's current master key, which every node has. During a key
+            // rotation, this node may be configured with a newer master key that other nodes still lack.
             TopicKey key =
                     keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
             submitted.put(place, key);

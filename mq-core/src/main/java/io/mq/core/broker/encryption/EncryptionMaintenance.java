@@ -27,16 +27,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /**
- * Enables encryption in the shards that this node leads, once all nodes with a replica have the master key. After a
- * master key rotation, rewraps the topic keys with the new master key.
+ * Enables encryption and rotates master keys in the shards that this node leads. A shard starts to use a master key
+ * only when every node with a replica has that key. After a rotation, this class rewraps the topic keys, which means
+ * that it encrypts them with the new master key.
  */
 public final class EncryptionMaintenance {
 
     private static final Logger LOG = System.getLogger(EncryptionMaintenance.class.getName());
 
     /**
-     * The maximum number of topic keys rewrapped per step. The limit keeps the rewrap commands from delaying messages,
-     * which use the same journal.
+     * The maximum number of topic keys that one maintenance run rewraps in a shard. Each rewrap is a journal command,
+     * so too many at once would delay publishes.
      */
     private static final int KEYS_MAX = 100;
 
@@ -54,8 +55,9 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Returns the id of the master key that all shards should use. Shredding a topic switches one shard to a spare
-     * master key. All other shards must then switch to that key, and no shard switches back.
+     * Returns the id of the master key that all shards should use. This is normally the configured master key. However,
+     * shredding a topic switches the catalog shard to a spare master key, and the other shards must follow. So if any
+     * shard uses a spare key, the result is the latest spare key in use.
      */
     public Optional<Long> wantedKey() {
         return keyring.succession().stream()
@@ -118,9 +120,9 @@ public final class EncryptionMaintenance {
             }
             return;
         }
-        // A shredded topic's key must never be rewrapped with the new master key, but this shard may still hold such a
-        // topic key. So wait until the catalog uses the new master key. By then the catalog has deleted the topic, and
-        // the filter below skips its key.
+        // Do not rewrap topic keys until the catalog shard uses the new master key. This shard may still hold the key
+        // of a shredded topic, and rewrapping that key would keep the topic decryptable. The catalog deletes a shredded
+        // topic before it switches master keys, so after the switch the filter below skips that topic's key.
         if (!uses(shards.catalog(), masterKeyId)) {
             return;
         }
@@ -144,8 +146,9 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Pads the Raft log until it rolls over to a new file, so that the next checkpoint can delete the last file with
-     * plaintext messages. If this leader fails first, the next leader starts a new file anyway.
+     * Writes padding until the Raft log rolls over to a new file. The current file still contains unencrypted messages,
+     * and a checkpoint can delete the file only after the rollover. A leader change during the padding is harmless,
+     * because a new leader always starts a new file.
      */
     private static CompletableFuture<Boolean> fillLogFile(Shard shard) {
         CompletableFuture<Boolean> filled = CompletableFuture.completedFuture(true);
@@ -173,8 +176,8 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Throws if the cluster is new and has a master key configured, but encryption is not active yet. Rejecting
-     * requests during that time ensures that such a cluster never stores plaintext.
+     * Throws while a new cluster with a master key is still waiting for encryption to become active. Topic creation
+     * calls this method, so that such a cluster never stores an unencrypted message.
      */
     public void requireNotAwaited() {
         if (isAwaited()) {
@@ -218,7 +221,8 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Enables encryption synchronously. Only for a single node, before it starts serving.
+     * Enables encryption if a master key is configured, and waits for the change to take effect. Called only on a node
+     * without a cluster, before the node starts serving.
      *
      * @throws StartupException if the change cannot be journaled, because messages would then be stored unencrypted
      */

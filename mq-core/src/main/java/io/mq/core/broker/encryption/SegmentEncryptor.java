@@ -70,7 +70,8 @@ final class SegmentEncryptor {
             if (shard.state().keys().masterKeyId().isEmpty()) {
                 continue;
             }
-            // Segments must not change while another node is fetching them as part of a snapshot.
+            // Skip the rewrite while another node is fetching a snapshot, because the snapshot includes the segment
+            // files.
             boolean isAllowed = !shard.data().checkpointer().isLent();
             for (PartitionId partition : partitions(shard)) {
                 Optional<SegmentLog> log = shard.state().logs().find(partition);

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
 
 /**
- * Tracks the memory used by one fetch request. Each method throws {@link Reason#BROKER_BUSY} if the caller's memory
- * budget is exceeded.
+ * Tracks the memory used by one fetch request. Each method throws {@link Reason#BROKER_BUSY} if the request exceeds its
+ * memory budget.
  */
 final class FetchMemory {
 
@@ -21,8 +21,8 @@ final class FetchMemory {
     private static final int HEADER_BYTES = 160;
 
     /**
-     * The bytes of memory needed for each byte of a header. Headers are decoded to strings, and JSON escaping can
-     * expand one character to six.
+     * The bytes of memory to budget for each byte of a message header. The factor is high because headers are decoded
+     * to strings, and JSON escaping can then expand one character to six.
      */
     private static final int HEADER_COPIES = 8;
 
@@ -59,9 +59,11 @@ final class FetchMemory {
     }
 
     /**
-     * Checks the fetch's memory use against the budget. The messages normally point into the buffers loaded from the
-     * log, so only the larger of {@code contentBytes} and {@code loadedBytes} counts. The content can be the larger one
-     * if it comes from the batch cache.
+     * Throws if the fetch uses more memory than its budget allows.
+     *
+     * <p>Messages ({@code contentBytes}) are normally views into the buffers read from the log ({@code loadedBytes}),
+     * so adding the two sizes would count the same bytes twice. The larger size is used instead. {@code contentBytes}
+     * can be larger because messages from the batch cache need no read buffer.
      */
     private void check() {
         if (!budget.test(Math.max(loadedBytes, contentBytes) + overheadBytes)) {

@@ -37,9 +37,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
- * Fetches messages for callers without a subscription. Disk reads run on the delivery threads, which are never
- * interrupted, and callers get a future. A fetch reads on past expired messages, so its result is empty only at the end
- * of the partition.
+ * Fetches messages for callers that have no subscription. A fetch skips any number of expired messages, so an empty
+ * result always means that the fetch reached the end of the partition.
+ *
+ * <p>The methods return futures. Disk reads run on the delivery threads, which are never interrupted.
  *
  * <p>Thread-safe.
  */
@@ -80,9 +81,9 @@ public final class MessageFetcher {
     /**
      * Fetches messages within the caller's memory budget.
      *
-     * @param memory called before more data is loaded, with the total number of bytes that the fetch would then hold.
-     *     If the test fails, the fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if
-     *     there are none. Called with 0 to release the memory after a read that yielded no messages
+     * @param memory decides whether the fetch may load more data. Its argument is the total number of bytes that the
+     *     fetch would then hold; 0 releases the memory after a read that found no messages. If it returns false, the
+     *     fetch returns the messages read so far, or fails with {@link Reason#BROKER_BUSY} if there are none
      */
     public CompletableFuture<Fetched> fetch(
             String topicName,
@@ -103,8 +104,8 @@ public final class MessageFetcher {
     /** Like {@link #fetch}, but starts at the oldest retained message. */
     public CompletableFuture<Fetched> fetchOldest(
             String topicName, int partition, int messagesMax, int bytesMax, Duration wait, LongPredicate memory) {
-        // The first step only looks up the log's start offset. The second step reads from there, and waits if the log
-        // is empty.
+        // Fetch in two steps. The first step (where "from" is empty) only looks up the log's start offset. The second
+        // step reads from that offset, and waits for a message if the log is empty.
         return read(
                 topicName,
                 partition,
@@ -294,7 +295,8 @@ public final class MessageFetcher {
                 var unused = memory.test(0);
             }
         }
-        // Return the messages read before the error. The next fetch starts at the failed offset.
+        // The read hit the memory limit or corrupt data after some messages were read. Return those messages instead of
+        // the error. The client's next fetch starts at the offset that failed.
         return new Step<>(
                 new Fetched(topic, id, log.start(), log.end(), messages),
                 messages.get(messages.size() - 1).offset() + 1);
@@ -348,8 +350,9 @@ public final class MessageFetcher {
             }
             slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
         }
-        // After an empty result, the client continues at the reported end offset. So report the offset that was read.
-        // With the log's current end, the client would skip messages appended since the read.
+        // If no message was found, report the offset of this read as the end of the partition. After an empty result,
+        // the client continues at the reported end. log.end() may have grown since the read, so reporting that value
+        // could make the client skip the new messages.
         long end = messages.isEmpty() ? offset : log.end();
         return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
     }

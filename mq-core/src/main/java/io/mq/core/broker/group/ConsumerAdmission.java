@@ -19,9 +19,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which consumers this node may serve. The node accepts a group member if it is the group's coordinator, which
- * means that it leads the shard for that group. The node accepts a fetch session, which only reads partitions, if its
- * replicas are up to date. When the node loses leadership, it ends the affected subscriptions so that the consumers
+ * Decides which consumers this node may serve. A group member is accepted only if this node is the group's coordinator.
+ * Each group maps to one shard, and that shard's leader is the coordinator. A fetch session only reads partitions, so
+ * it is accepted if this node's replicas are up to date.
+ *
+ * <p>When this node loses the leadership of a shard, it ends the affected subscriptions, so that the consumers
  * reconnect to the new leader.
  *
  * <p>Thread-safe.
@@ -33,14 +35,14 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     private static final String NOT_LEADING = "this node is not the leader; retry";
 
     /**
-     * How long a new leader waits to catch up with all shards before it serves consumers anyway. Without a limit, one
-     * stalled shard would block delivery from the others.
+     * After becoming a shard's leader, this node waits at most this long for all its replicas to catch up, and then
+     * accepts consumers. Without a limit, one stalled shard would block delivery from the other shards.
      */
     private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
 
     /**
-     * How long a replica may be without a leader and still serve consumers. An election takes less time, so a longer
-     * gap suggests that the network has cut this node off from the leader.
+     * How long this node keeps serving consumers from a replica that has no known leader. A normal election is faster
+     * than this. After this time, the node is probably cut off from the leader, and the replica may be stale.
      */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
 
@@ -53,8 +55,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
 
     /**
-     * For each shard number, whether this node currently acts as the coordinator of that shard's consumers. Writes are
-     * guarded by {@code this}.
+     * Indexed by shard number. An element is true while this node is the coordinator for the groups that map to that
+     * shard. Writes are guarded by {@code this}.
      */
     private final AtomicReferenceArray<Boolean> isOpen;
 
@@ -128,8 +130,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         } else if (shards.count() == 1) {
             isOpen.set(shard.number(), true);
         } else {
-            // Catch up with all shards before accepting consumers. Groups may have committed offsets in other shards
-            // that this node has not applied yet.
+            // This node has become a group coordinator. Catch up with all shards before accepting consumers, because
+            // this node's replicas of the other shards may still lack the groups' latest offset commits.
             var unused = shards.caughtUp()
                     .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> open(shard, failure));

@@ -34,8 +34,8 @@ public final class Consumers {
     private final Supplier<String> nodeId;
 
     /**
-     * The counter for generated consumer ids. Consumers keep their ids when this node restarts, so the counter starts
-     * from the current time to avoid issuing an id twice.
+     * The counter for generated consumer ids. It starts from the current time instead of 0, so that a restarted node
+     * does not issue an id that a consumer is still using.
      */
     private final AtomicLong unnamed;
 

@@ -49,17 +49,19 @@ public final class GroupConfigurer {
     }
 
     /**
-     * Changes a group's settings, and creates the group if necessary. A new group becomes a queue group if the change
-     * requests that or contains a queue-only setting.
+     * Changes a group's settings, and creates the group if necessary. A new group is created as a queue group if the
+     * change asks for a queue group, or contains a setting that only queue groups have.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change) {
         return alter(group, change, List.of());
     }
 
     /**
-     * Changes a group's settings, and adds the given topics to the group. In each newly added topic, the group starts
-     * at the oldest message. If a topic is unknown, nothing changes. After any other failure, only some of the topics
-     * may have been added; repeating the call adds the rest.
+     * Changes a group's settings, and adds the given topics to the group. The group starts at the oldest message of
+     * each added topic.
+     *
+     * <p>If a topic does not exist, the call fails and changes nothing. Any other failure may leave only some of the
+     * topics added. Repeating the call adds the remaining topics.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
@@ -124,9 +126,9 @@ public final class GroupConfigurer {
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
         limiter.requireValidName(group);
         Shard catalog = shards.catalog();
-        // Read the offsets before the settings. A group with offsets but no settings counts as a log group, and a new
-        // queue group stores its settings before its offsets. Reading in the opposite order could therefore mistake a
-        // new queue group for a log group.
+        // Read the group's offsets (hasBegun) first and its settings second. The order matters if another request is
+        // creating this group as a queue group, which stores the settings first and the offsets second. In the opposite
+        // order, this code could see offsets but no settings, and would mistake the group for a log group.
         return shards.caughtUp()
                 .thenApply(done -> hasBegun(group))
                 .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))

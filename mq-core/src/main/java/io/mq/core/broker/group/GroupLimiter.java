@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class GroupLimiter {
     /**
-     * The maximum number of idle groups evicted at a time. It is small because an evicted group loses its stored start
-     * position.
+     * The maximum number of idle groups evicted at a time to free memory. The number is small because eviction has a
+     * cost: a group loses the start offsets that were stored when its first member joined.
      */
     private static final int FORGOTTEN_AT_ONCE = 16;
 
@@ -52,15 +52,16 @@ public final class GroupLimiter {
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
      */
     void requireRoomFor(String group) {
-        // The sum of the per-shard group counts is a cheap upper bound. Count distinct names only if that sum reaches
-        // the limit.
+        // groupCount() is cheap, but counts a group once for each shard that stores it, so it may be too high. Compute
+        // the exact count only if this estimate reaches the limit.
         if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
             return;
         }
         Set<String> groups = state.groups();
         int surplus = groups.size() + 1 - limits.groupsMax();
         if (surplus > 0 && !forgetIdle(groups, surplus)) {
-            // A retry may succeed, because a group becomes evictable when its last member leaves without committing.
+            // Mark the error as retryable. Space can free up at any time, because a group that has never committed can
+            // be evicted as soon as its last member leaves.
             throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
                     .retryAfter(Subscriptions.CAPACITY_RETRY);
         }
@@ -94,8 +95,9 @@ public final class GroupLimiter {
     }
 
     private void forgetIfIdle(String group) {
-        // Check again that the group is idle, after the barriers have ensured that all earlier offset commits are
-        // applied. The sequencer holds back later commits until the deletion is done.
+        // The group may have an offset commit in flight. So wait until all submitted commands are applied
+        // (passBarriers), and check again that the group is idle. The sequencer delays new commits until the deletion
+        // is done.
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Creates a record in the catalog for each new consumer group, and copies the catalog's group records to the other
- * shards.
+ * Stores a {@code GroupRecord} (name, kind and creation time) in the catalog shard for each new consumer group, and
+ * copies these records to the other shards.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -66,13 +66,13 @@ public final class GroupRegistry {
 
     /**
      * Deletes the records of groups that have no offsets left, for example because their topics were deleted. A new
-     * group may get its record before its offsets, so a record is deleted only if two consecutive sweeps find no
+     * group can also be without offsets for a moment, so a record is deleted only if two consecutive calls find no
      * offsets. Must not be called concurrently.
      */
     public void sweep() {
         Shard catalog = shards.catalog();
-        // While a shard installs a snapshot, its groups appear to have no offsets and must not be deleted. The
-        // installation also resets the shard's feature level, so checking the level detects this case.
+        // Delete nothing while a shard is installing a snapshot, because the shard's offsets are temporarily missing.
+        // The feature level check detects an installation, which also resets the shard's feature level.
         boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Serializes changes to a group's offsets, such as seeks and deletions, and holds back the group's commits while a
- * change is in progress. Otherwise a commit that was validated before a seek but journaled after it would undo the
- * seek.
+ * Runs the seeks, deletions and other changes of a consumer group one at a time, and delays the group's offset commits
+ * while a change is running. Without this ordering, a commit could pass validation just before a seek, reach the
+ * journal just after the seek, and undo it.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -18,7 +18,7 @@ public final class GroupSequencer {
     private final Map<String, CompletableFuture<?>> changes = new ConcurrentHashMap<>();
 
     /**
-     * Runs an offset commit as soon as no change is in progress for the group.
+     * Runs an offset commit. If a seek or another change is running for the group, the commit waits for it.
      *
      * @param submission validates and submits the commit. If it runs immediately, its exceptions are thrown to the
      *     caller; otherwise they fail the future

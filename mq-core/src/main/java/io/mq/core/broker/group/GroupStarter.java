@@ -44,8 +44,8 @@ public final class GroupStarter implements GroupStarts {
     public CompletableFuture<Void> begin(
             String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, start);
-        // Switch threads to avoid a deadlock. The sequencer may wait for a running commit, and that commit may need a
-        // lock that the calling thread holds.
+        // Call the sequencer on another thread to avoid a deadlock. The sequencer may block until a concurrent offset
+        // commit has been submitted, and that commit may need a lock that the current thread holds.
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
                         away -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
@@ -59,8 +59,8 @@ public final class GroupStarter implements GroupStarts {
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        // Catch up first, because another node may have stored offsets for the group that this node has not applied
-        // yet.
+        // Catch up with the shards before choosing initial offsets. Another node may already have stored offsets for
+        // this group, and the local replicas may not have them yet.
         return shards.caughtUp(byShard(topic, missing).keySet())
                 .thenApplyAsync(done -> find(offsets), context::execute)
                 .thenCompose(found -> {

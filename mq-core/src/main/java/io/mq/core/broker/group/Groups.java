@@ -85,9 +85,10 @@ public final class Groups {
     }
 
     /**
-     * Commits the next offset that a group will read. An offset below the committed offset is ignored, and a commit of
-     * messages delivered before a seek is rejected. For a queue group, acknowledges only the message at
-     * {@code offset - 1}.
+     * Commits an offset, which is the next offset that the group will read. A commit below the current committed offset
+     * is ignored. A commit that would undo a seek is rejected.
+     *
+     * <p>For a queue group, this method instead acknowledges the single message at {@code offset - 1}.
      *
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
@@ -111,8 +112,9 @@ public final class Groups {
         if (!shards.spreadsReaders()) {
             return attempt.get();
         }
-        // Retry a fenced commit. After a seek, messages may be committed only once they have been delivered again. If
-        // another node delivered them, the commit can arrive here before that node's report of the delivery.
+        // Retry on COMMIT_FENCED, because the rejection may be temporary. After a seek, this node accepts a commit only
+        // for messages that it knows were delivered again. If another node delivered the messages, the consumer's
+        // commit can arrive here before that node reports the delivery.
         return Attempts.of(
                 () -> CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get),
                 failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.COMMIT_FENCED,
@@ -122,7 +124,7 @@ public final class Groups {
     /**
      * Commits an offset for a member that is connected to this node.
      *
-     * @param generation the assignment generation in which the committed messages were delivered
+     * @param generation the generation of the partition assignment under which the member received the messages
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Committed> commit(
@@ -138,8 +140,9 @@ public final class Groups {
     }
 
     /**
-     * Commits an offset for a member whose coordinator may be another node. The assignment's generation is not checked
-     * here; the partition's shard checks it when applying the commit.
+     * Commits an offset for a member that reads through a fetch session. This node may not be the group's coordinator,
+     * so this method cannot check that {@code generation} is current. The partition's shard checks the generation when
+     * it applies the commit.
      *
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
@@ -210,7 +213,10 @@ public final class Groups {
         limiter.requireValidName(group);
     }
 
-    /** Returns the detector of stuck consumers, to which the API layer reports client disconnects. */
+    /**
+     * Returns the detector for consumers that keep disconnecting at the same message. The API layer reports disconnects
+     * to it.
+     */
     public StuckReaders stuckReaders() {
         return stuckReaders;
     }
@@ -310,7 +316,7 @@ public final class Groups {
         requireDeletable(group);
         return sequencer
                 .change(group, () -> {
-                    // Check again, because a member may have joined while this deletion waited for another change.
+                    // Check again, because a member may have joined while the deletion was waiting in the sequencer.
                     requireDeletable(group);
                     return limiter.deleteEverywhere(group);
                 })

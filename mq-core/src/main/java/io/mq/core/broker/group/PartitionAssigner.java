@@ -14,9 +14,9 @@ import io.mq.core.message.Topic;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records each assignment of a partition to a group member in the journal of the partition's shard. Each assignment
- * gets a new generation number. If two nodes both act as the group coordinator, the later assignment fences the earlier
- * one.
+ * Journals the assignment of a partition to a group member. The partition's shard gives each assignment a higher
+ * generation number, and rejects commits from earlier generations. So even if two nodes both act as the group's
+ * coordinator, only the member that was assigned last can commit.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -41,8 +41,9 @@ public final class PartitionAssigner implements GroupAssigner {
                         () -> submitAsCoordinator(shard, new AssignPartitionCommand(group, id, after)),
                         failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
                 .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
-                        // Keep consumers running on a full disk. The new generation is not journaled, so the shard
-                        // cannot fence the partition's previous owner; only the coordinator does.
+                        // The disk is too full to journal the assignment. Choose the next generation in memory, so that
+                        // consumers keep running. The shard does not learn of this generation, so only the coordinator
+                        // can reject commits from the partition's previous owner.
                         ? CompletableFuture.completedFuture(
                                 Math.max(after, shard.state().offsets().generation(group, id)) + 1)
                         : CompletableFuture.failedFuture(failure));
@@ -53,9 +54,11 @@ public final class PartitionAssigner implements GroupAssigner {
     }
 
     /**
-     * Submits an assignment only if this node is still the group coordinator. After a coordinator change, members leave
-     * this node one at a time, but keep their partitions at the new coordinator. This node must not give those
-     * partitions to the remaining members.
+     * Submits an assignment, unless this node is no longer the group's coordinator.
+     *
+     * <p>After a coordinator change, the members move to the new coordinator one by one and keep their partitions. To
+     * this node, each move looks like a member leaving. Without the check, this node would reassign the partitions of a
+     * member that is still reading them.
      */
     private CompletableFuture<Long> submitAsCoordinator(Shard shard, AssignPartitionCommand command) {
         return admission

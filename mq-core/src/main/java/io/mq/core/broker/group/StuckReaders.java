@@ -18,7 +18,7 @@ public final class StuckReaders {
     private static final Logger LOG = System.getLogger(StuckReaders.class.getName());
 
     /**
-     * The number of consecutive disconnects at one offset after which a consumer counts as stuck. One or two may be a
+     * A consumer counts as stuck after this many consecutive disconnects at the same offset. Fewer disconnects may be a
      * coincidence.
      */
     private static final int TIMES = 3;

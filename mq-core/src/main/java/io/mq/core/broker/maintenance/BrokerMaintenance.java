@@ -45,8 +45,8 @@ public final class BrokerMaintenance {
     private static final Duration QUEUE_TICK = Duration.ofMillis(100);
 
     /**
-     * The maximum number of producers expired by one command. The limit keeps the command small compared with the
-     * messages in the same group commit.
+     * The maximum number of producers that one command expires. A larger command would delay the messages that are
+     * written to the journal together with it.
      */
     private static final int EXPIRED_MAX = 1000;
 
@@ -151,8 +151,8 @@ public final class BrokerMaintenance {
         if (shards.count() > 1) {
             repeat(scheduler, "topic propagation", TICK, propagator::reconcile);
             repeat(scheduler, "group propagation", SECOND, registry::propagate);
-            // Check periodically and not only after leader changes, because raising the feature level can also move a
-            // group's coordinator to another node.
+            // End the subscriptions that another node should now serve. Leader changes already trigger this check. It
+            // must also run periodically, because raising the feature level can change a group's coordinator too.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endElsewhere);
         }
         repeat(
@@ -211,8 +211,8 @@ public final class BrokerMaintenance {
     void expireProducers() {
         Instant idleSince = clock.instant().minus(schedule.producerExpiration);
         if (clockJumps.isWithin(schedule.producerExpiration)) {
-            // After a clock jump, active producers may look idle. Expiring such a producer would discard its sequence
-            // numbers, so a retried batch could be stored twice.
+            // Skip the expiry, because the clock has recently jumped forward and active producers may look idle.
+            // Expiring an active producer would discard its sequence numbers, so a retried batch could be stored twice.
             return;
         }
         shards.all().stream()
@@ -232,8 +232,8 @@ public final class BrokerMaintenance {
     }
 
     /**
-     * Runs one step of the scrubber. A new pass starts at most once per scrub interval; otherwise a small data set
-     * would be reread continuously.
+     * Verifies the checksums of the next portion of stored data. A new pass over all data starts at most once per scrub
+     * interval, so that a small data set is not reread continuously.
      */
     private void scrub() {
         if (scrubber.isBetweenPasses()) {

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 final class ClockJumpDetector {
 
     /**
-     * The wall clock has jumped if it gains more than this on the monotonic clock between two checks. Normal clock
-     * correction gains less, even in a day.
+     * The threshold for a clock jump. Between two checks, the wall clock may advance this much further than the
+     * monotonic clock. Normal clock adjustments stay below this threshold, even over a whole day.
      */
     private static final Duration CORRECTION_MAX = Duration.ofMinutes(1);
 
@@ -35,7 +35,7 @@ final class ClockJumpDetector {
         this.seenNanos = nanoClock.getAsLong();
     }
 
-    /** Returns whether the wall clock has jumped forward within the given period. */
+    /** Returns whether the wall clock jumped forward less than the given duration ago. */
     boolean isWithin(Duration last) {
         Instant now = clock.instant();
         long nanos = nanoClock.getAsLong();

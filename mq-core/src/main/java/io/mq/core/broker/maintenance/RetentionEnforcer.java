@@ -31,8 +31,9 @@ final class RetentionEnforcer {
     private static final Logger LOG = System.getLogger(RetentionEnforcer.class.getName());
 
     /**
-     * The retention time of the side log that holds message copies for queue groups. If a group still needs a copy
-     * after this time, the copy is appended to the side log again, so that its old segment can be deleted.
+     * The retention time of the {@code KEPT} side log. Before retention deletes a message that a queue group still
+     * needs, the message is copied to that log. If the copy is still needed after this time, it is copied again to the
+     * end of the side log, so that the old segment can be deleted.
      */
     private static final Duration KEPT_COPIES = Duration.ofDays(1);
 
@@ -82,9 +83,9 @@ final class RetentionEnforcer {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
-        // Advancing the log start makes queue groups drop their ready messages below the requested offset, even if the
-        // log cannot advance that far. So stop at the first message that a group still needs, and advance to newStart
-        // only after the needed messages have been copied to the side log.
+        // Advance the log start in two steps. First, advance only to the first message that a queue group still needs.
+        // Then copy the needed messages to a side log, and advance to newStart. Requesting newStart right away would
+        // make the groups drop their ready messages below newStart, even if the log start could not move that far.
         long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
         if (free > log.start()) {
             advance(shard, id, free);
@@ -111,8 +112,10 @@ final class RetentionEnforcer {
     }
 
     /**
-     * Returns the lowest offset that is still unsettled in at least one queue group. Returns 0 if no queue group reads
-     * the topic, or if one of the groups has no offset in this partition yet. A result of 0 retains all messages.
+     * Returns the lowest offset in the partition that some queue group has not settled.
+     *
+     * <p>Returns 0, so that retention deletes nothing, in two cases: no queue group reads the topic, or a queue group
+     * reads the topic but has no offset in this partition yet.
      */
     private long firstUnsettled(Topic topic, PartitionId id) {
         StateView state = shards.state();

@@ -80,7 +80,7 @@ public final class Appender {
 
     /**
      * Submits a validated batch to the journal. The future completes when the batch is durable and visible to readers.
-     * For a scheduled batch, it completes as soon as the batch is durable.
+     * If the batch is scheduled for later, the future waits only until the batch is durable.
      */
     CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
         long startNanos = nanoClock.getAsLong();
@@ -133,7 +133,8 @@ public final class Appender {
     }
 
     /**
-     * Like {@link #storable(Topic, PartitionId, RecordBatch)}, for a write that may use the reserved disk space.
+     * Like {@link #storable(Topic, PartitionId, RecordBatch)}, but the write may use the disk reserve, which is the
+     * space that {@code mq.storage.free-bytes-min} normally keeps free.
      *
      * @throws BrokerException {@link Reason#DISK_FULL} if the reserved space is also exhausted
      */

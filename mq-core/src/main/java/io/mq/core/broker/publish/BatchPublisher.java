@@ -29,7 +29,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class BatchPublisher {
 
-    /** The allowance for a record's encoding overhead: tags, lengths and the framing of a typical number of headers. */
+    /**
+     * An encoded record may exceed the maximum message size by this many bytes. The allowance covers the field tags and
+     * lengths of a record with a typical number of headers.
+     */
     private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
 
     private final Shards shards;

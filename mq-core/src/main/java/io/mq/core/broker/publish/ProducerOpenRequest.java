@@ -7,7 +7,8 @@ import java.util.OptionalInt;
  *
  * @param topic the topic that the producer will write to
  * @param producerId the id of an idempotent producer, or 0 for none; opening starts a new epoch and fences earlier ones
- * @param after the expected previous epoch; the request is rejected if a later epoch exists. Empty to skip this check
+ * @param after the epoch that the producer had before this request. The request is rejected if the producer already has
+ *     a later epoch. Empty to skip this check
  * @param shard the only shard that the producer will write to; empty for all shards
  */
 public record ProducerOpenRequest(String topic, long producerId, OptionalInt after, OptionalInt shard) {

@@ -29,8 +29,9 @@ import java.util.concurrent.CompletableFuture;
 final class ProducerOpener {
 
     /**
-     * The maximum number of attempts to open a producer. An attempt is repeated if a shard has a later epoch than the
-     * catalog. Several retries are needed only if the same producer is opened concurrently.
+     * The maximum number of attempts to start a new epoch. An attempt fails if another shard already has a later epoch
+     * for the producer than the catalog shard assigned. One retry is enough, unless several requests open the same
+     * producer concurrently.
      */
     private static final int ATTEMPTS = 5;
 
@@ -106,9 +107,13 @@ final class ProducerOpener {
     }
 
     /**
-     * Retries opening a producer after a shard has rejected the new epoch because the shard knows a later one. This
-     * happens if the catalog has expired the producer and forgotten its epoch, while the producer stayed active in that
-     * shard. A request that names its previous epoch is not retried.
+     * Retries opening a producer if a shard has rejected the new epoch as too old.
+     *
+     * <p>For example, a producer with epoch 9 writes only to shard 1. The catalog shard sees no activity, and expires
+     * the producer. When the producer reconnects, the catalog assigns epoch 1, which shard 1 rejects. This method
+     * stores epoch 9 in the catalog and opens the producer again, which yields epoch 10.
+     *
+     * <p>A request that specifies its previous epoch ({@code after}) is never retried.
      */
     private CompletableFuture<Opened> reopen(Attempt attempt, Throwable failure, int left) {
         if (left == 1
@@ -120,8 +125,8 @@ final class ProducerOpener {
         int later = Integer.parseInt(fenced.metadata().get("epoch"));
         return shards.catalog().barriers().pass().thenCompose(done -> {
             if (epochInCatalog(attempt.producerId) >= later) {
-                // A concurrent request has started a later epoch, so do not retry. The client may have abandoned this
-                // request, and a retry would fence the epoch that the client now uses.
+                // The catalog knows the later epoch too, so a concurrent request has just started that epoch. Do not
+                // retry: the client may be using that epoch by now, and a retry would fence it.
                 return CompletableFuture.failedFuture(failure);
             }
             return shards.catalog()

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Provides read barriers for one shard. A barrier completes once this node has applied every command that was committed
- * before the barrier was requested.
+ * Provides read barriers for one shard, which let a caller wait until the local replica is up to date. A barrier
+ * completes once this node has applied every command that was committed before the barrier was requested.
  *
- * <p>A barrier commits a no-op command, so it is correct even if this node is wrong about who leads. Callers that
- * arrive while a barrier is in flight share the next barrier. Thread-safe.
+ * <p>A barrier works by committing a no-op command, so it is correct even if this node has missed a leader change. Only
+ * one barrier is in flight at a time, and all callers that arrive meanwhile share the next barrier. Thread-safe.
  */
 public final class Barriers {
 
@@ -31,8 +31,9 @@ public final class Barriers {
     }
 
     /**
-     * Requests a barrier. A barrier has no side effects, so a failed attempt, for example during a leader change, is
-     * retried for a few seconds.
+     * Returns a future that completes when the local replica has caught up. If the barrier command fails, for example
+     * during a leader change, it is retried for a few seconds. Retrying is safe because the command has no side
+     * effects.
      *
      * @return a future that fails with {@link Reason#NOT_LEADER} if the shard cannot commit
      */
@@ -54,8 +55,9 @@ public final class Barriers {
     }
 
     /**
-     * Submits a barrier command. Must be called without holding this object's lock. Otherwise a deadlock is possible: a
-     * completion callback may wait for another lock, while that lock's holder is requesting a barrier.
+     * Submits a barrier command. The caller must not hold this object's lock, because the future's callbacks may run on
+     * the calling thread and take other locks. That could deadlock with a thread that holds one of those locks and
+     * requests a barrier.
      */
     private void begin(CompletableFuture<Void> passed) {
         var unused = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {

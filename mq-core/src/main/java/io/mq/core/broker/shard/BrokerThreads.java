@@ -13,14 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The thread pools of a broker. The broker does not use container-managed threads, because the container interrupts
- * them at shutdown. An interrupt during file I/O makes the JDK close the file channel for all its users.
+ * The thread pools of a broker. The broker creates its own threads because the application server interrupts its
+ * managed threads at shutdown. If a thread is interrupted during file I/O, the JDK closes the file channel, which other
+ * threads still need.
  *
  * @param delivery reads stored messages and delivers them to subscribers
  * @param maintenance runs maintenance tasks such as checkpoints, retention and scrubbing
  * @param sampler samples the statistics for the overview
  * @param search runs topic searches, so that they do not delay consumers
- * @param tail runs live tails of topics, so that searches do not delay them
+ * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
  * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
 public record BrokerThreads(
@@ -39,8 +40,8 @@ public record BrokerThreads(
     private static final int MAINTENANCE_THREADS = 3;
 
     /**
-     * The number of threads that all searches share. It limits the CPU cores that searches use, however many run at
-     * once. Reads of large batches get extra threads.
+     * All topic searches share this many threads, which limits their total CPU use. The pool adds extra threads only to
+     * read large batches.
      */
     private static final int SEARCH_THREADS = 2;
 

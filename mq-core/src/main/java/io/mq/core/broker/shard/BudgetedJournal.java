@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A journal wrapper that enforces the node-wide memory budget. Each command's size counts against the budget until the
- * command completes. Any metadata that the command adds counts too.
+ * A journal wrapper that rejects a command if the node's memory budget is exhausted. A command's size is charged to the
+ * budget until the command completes. If the command adds metadata, such as a topic, that metadata is charged too.
  */
 public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
         implements Journal {
@@ -22,8 +22,8 @@ public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount m
     private static final int OVERHEAD_BYTES = 400;
 
     /**
-     * Commands above this size may use only 15/16 of the journal's memory share. The last sixteenth is kept for small
-     * commands, which lets offset commits and settlements proceed during a flood of publishes.
+     * The maximum size of a "small" command. One sixteenth of the journal's memory budget is reserved for small
+     * commands, so that offset commits and acks still succeed during a flood of large publishes.
      */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -40,8 +40,8 @@ public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount m
             memory.release(bytes);
             return CompletableFuture.failedFuture(e);
         }
-        // Complete a separate future. A dependent future would wrap failures in a CompletionException, which the
-        // journal's callers do not expect.
+        // Return a new future instead of the result of whenComplete(). That result would wrap a failure in a
+        // CompletionException, but the journal's callers expect the original exception.
         CompletableFuture<R> answer = new CompletableFuture<>();
         var unused = journal.submit(command).whenComplete((result, failure) -> {
             memory.release(bytes);

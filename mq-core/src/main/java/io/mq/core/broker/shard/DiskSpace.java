@@ -20,13 +20,15 @@ public final class DiskSpace {
     private static final Logger LOG = System.getLogger(DiskSpace.class.getName());
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** The disk space needed for a checkpoint's transaction and the database's log files. */
+    /**
+     * The disk space that the checkpoint database needs to save one checkpoint, including the database's own log files.
+     */
     private static final long CHECKPOINT_BYTES = 32 << 20;
 
     private final DataDirectory directory;
     private final long freeBytesMin;
 
-    /** Returns true if a full disk is already keeping journaled messages from being written to their segments. */
+    /** Returns true if the disk is so full that messages in the journal cannot be written to their segment files. */
     private final BooleanSupplier isStorageStalled;
 
     /** A message is written at most twice: to the journal and to its segment. */
@@ -36,8 +38,8 @@ public final class DiskSpace {
     private final AtomicLong taken = new AtomicLong();
 
     /**
-     * The number of bytes accepted between the last two measurements of the free space. These bytes still count as
-     * used, because the last measurement may have run before they were written.
+     * The number of bytes accepted for writing between the last two refreshes. These bytes may not have been on disk
+     * yet when the free space was last measured, so they are still subtracted from the measured value.
      */
     private volatile long takenBefore;
 
@@ -98,8 +100,9 @@ public final class DiskSpace {
     }
 
     /**
-     * Checks that the disk has space for a write that retention needs before it can delete old files. Such a write may
-     * take the free space below the configured minimum.
+     * Checks the disk space for a write that may use the reserve ({@code mq.storage.free-bytes-min}). Retention needs
+     * such writes to free a full disk: before it deletes old segments, it must copy the messages that queue groups
+     * still need.
      *
      * @throws BrokerException {@link Reason#DISK_FULL} if the write would leave too little space for the checkpoint
      *     that deletes the old files

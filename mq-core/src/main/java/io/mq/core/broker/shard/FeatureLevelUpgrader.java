@@ -12,9 +12,9 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the feature level of the shards that this node leads. The level rises after all nodes support the newest level
- * and the upgrade delay has then passed. Until that time, all data stays readable by the previous version, so any node
- * can be rolled back.
+ * Finishes an upgrade by raising the feature level (the version of the stored formats) of the shards that this node
+ * leads. The level is raised once all nodes have supported the newest level for {@code mq.upgrade-delay}. Until then,
+ * the previous mq version can still read all data, so any node can be rolled back.
  */
 public final class FeatureLevelUpgrader {
 
@@ -26,7 +26,10 @@ public final class FeatureLevelUpgrader {
     private final int requiredLevel;
     private final LongSupplier nanoClock;
 
-    /** For each shard that this node leads, the time since which all nodes have supported the newest level. */
+    /**
+     * Maps the number of each shard that this node leads to the start of its upgrade delay. The delay starts when all
+     * nodes support the newest feature level.
+     */
     private final Map<Integer, Long> knownSince = new HashMap<>();
 
     /**
@@ -72,8 +75,9 @@ public final class FeatureLevelUpgrader {
     }
 
     /**
-     * Raises the feature level immediately if the cluster has no data yet. Otherwise a new cluster that gets its first
-     * topic before the first {@link #step} would wait for the full upgrade delay. The future never fails.
+     * Raises the feature level immediately if the cluster has never had a topic. Called before a topic is created,
+     * because only a cluster without data may skip the upgrade delay, and the periodic {@link #step} may not have run
+     * yet. The returned future never fails.
      */
     public CompletableFuture<Void> raiseIfNew() {
         Shard catalog = shards.catalog();

@@ -25,7 +25,7 @@ public record Limits(
         int producersMax,
         int producerPartitionsMax) {
 
-    /** A batch may always be this large, even if the maximum message size is smaller. */
+    /** The lower bound of the batch size limit. It applies if the maximum message size is configured to be smaller. */
     private static final int BATCH_BYTES = 1 << 20;
 
     /** A generous allowance for the command header and batch header around a message. */

@@ -23,11 +23,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps topics, groups, offsets, producers and access entries within the memory share for metadata. The limits on their
- * counts are not sufficient, because the counts multiply: for example, each group can have an offset in each partition.
+ * Limits the heap used by metadata: topics, groups, offsets, producers and access entries. The separate limits on the
+ * number of topics, groups and so on are not enough, because these numbers multiply. For example, 1,000 groups that
+ * read 1,000 partitions have a million offsets.
  *
- * <p>The limit is checked only before a command is journaled. A node can therefore always load its stored metadata,
- * even if the metadata exceeds the share. Sizes are estimates from heap measurements. Thread-safe.
+ * <p>The memory limit is checked only before a new command is journaled, so a node can always load the metadata that it
+ * has already stored. Sizes are estimates based on heap measurements. Thread-safe.
  */
 public final class MetadataMemory {
 
@@ -42,16 +43,16 @@ public final class MetadataMemory {
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
     /**
-     * If a command adds more bytes than this, the stored metadata is measured again first. The last measurement may be
-     * stale, because it may date from before this node became the leader.
+     * Before admitting a command that adds more than this many bytes of metadata, measure the stored metadata again.
+     * The last periodic measurement may miss recent additions, for example those made by a previous leader.
      */
     private static final int UNMEASURED_BYTES_MAX = 16 << 10;
 
     private final MemoryAccount account;
 
     /**
-     * The part of the memory account that stored metadata uses. Commands in flight also reserve bytes in the account,
-     * so that concurrent commands cannot exceed the limit together.
+     * The bytes charged to {@code account} for metadata that is already stored. The account's other bytes are
+     * reservations for commands in flight, which keep concurrent commands from exceeding the limit together.
      */
     private final AtomicLong storedBytes = new AtomicLong();
 
@@ -70,8 +71,8 @@ public final class MetadataMemory {
      * Must be called regularly.
      */
     public synchronized void measure() {
-        // Read the counter before measuring. A command that completes during the measurement is then briefly counted
-        // twice instead of being missed.
+        // Read storedBytes before measuring, and add only the difference afterwards. If a command completes during the
+        // measurement, its bytes may then be counted twice until the next measurement, but are never missed.
         long before = storedBytes.get();
         long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
         for (ShardState shard : shards) {
@@ -103,13 +104,14 @@ public final class MetadataMemory {
     long admit(ShardState shard, Command<?> command) {
         long producerBytes = producerGrowth(shard, command);
         if (producerBytes > 0) {
-            // Producers must not fill the whole metadata share, because an operator cannot delete them to free memory.
+            // Reject new producer state before the metadata budget is completely full, because an operator cannot
+            // delete producers to free memory.
             return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
         }
         if (command instanceof PutAccessEntryCommand put) {
             long bytes = put.heapGrowth(shard.access().policy());
-            // Any user can create tokens. Tokens must not fill the whole metadata share, or an administrator could no
-            // longer add access rules.
+            // Reject new tokens before the metadata budget is completely full. Otherwise any user could fill the budget
+            // with tokens, and keep administrators from adding access rules.
             long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
             return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
         }

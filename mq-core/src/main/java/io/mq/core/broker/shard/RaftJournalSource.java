@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
- * The journal source for a cluster node. Only the Raft group can determine which commands after the checkpoint are
- * committed. The replay therefore applies nothing, and those commands are applied after the journal opens.
+ * Opens the Raft-based journal of a cluster node. {@code replay} applies nothing, because a node cannot determine by
+ * itself which log entries after its checkpoint are committed. Raft applies those entries after the journal is open.
  *
  * @param logBehind returns the opener for a Raft log that continues after the given checkpoint
  * @param threads creates the journal's thread

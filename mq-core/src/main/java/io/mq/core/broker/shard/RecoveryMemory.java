@@ -19,22 +19,26 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Aborts startup with a clear error if the queue state does not fit into the heap, before an {@link OutOfMemoryError}
- * terminates the JVM. Such a large state may have been written by version 0.3.0, or by a node with a larger heap.
+ * Aborts startup with a clear error if the stored state of the queue groups does not fit into the heap. Without this
+ * check, an {@link OutOfMemoryError} would terminate the JVM. The state can be too large if it was written by version
+ * 0.3.0, or by a node with a larger heap.
  *
  * <p>Used by the single thread that recovers the shards in sequence. Each state machine returned by {@link #guard} is
  * used by its shard's journal thread.
  */
 public final class RecoveryMemory {
 
-    /** The heap reserved for the idle server and for the batches held during a replay. */
+    /**
+     * The part of the heap that queue state may not use. It covers the needs of an idle server, and the batches that
+     * are in memory during a journal replay.
+     */
     private static final long RESERVED_BYTES = MemoryLimits.RESERVED_BYTES + (16 << 20);
 
     private static final long MIB = 1 << 20;
 
     /**
-     * Extra heap included in the recommended {@code -Xmx}, so that the node can also serve the workers that consume the
-     * queued messages.
+     * Added to the {@code -Xmx} value that the error message recommends, so that the node has enough heap to serve
+     * consumers after it has loaded the queue state.
      */
     private static final long WORKING_BYTES = 64 * MIB;
 
@@ -83,9 +87,10 @@ public final class RecoveryMemory {
     }
 
     /**
-     * Wraps a cluster node's state machine, so that the heap is also checked while Raft entries are applied. These
-     * entries are applied after startup, and may come from a leader with a larger heap. Before the heap runs out, the
-     * shard's journal fails and logs {@link StartupFailure#HEAP_TOO_SMALL}.
+     * Wraps a cluster node's state machine, so that the size of the queue state is also checked while Raft entries are
+     * applied. The check at startup is not enough, because Raft entries arrive later and may come from a leader with a
+     * larger heap. If the state grows too large, the shard's journal fails and logs
+     * {@link StartupFailure#HEAP_TOO_SMALL}.
      */
     StateMachine guard(ShardState state) {
         guarded.add(state);
@@ -117,8 +122,8 @@ public final class RecoveryMemory {
     }
 
     /**
-     * Applies commands until the state is too large for the heap. After that it only estimates the memory needed by the
-     * remaining commands, for the error message.
+     * Applies replayed commands until the queue state is too large for the heap. For the remaining commands, only adds
+     * up the memory that they would need, so that the error message can recommend a heap size.
      */
     private final class Watched implements StateMachine {
         private final ShardState state;

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a shard's checkpoint, journal and segments belong together, without changing them. Recovery truncates
- * segment data that neither the checkpoint nor the journal covers, so a missing or outdated checkpoint or journal would
- * destroy messages.
+ * Checks, without changing any file, that a shard's checkpoint, journal and segments are consistent with each other.
+ * Recovery keeps only the messages that the checkpoint or the journal records, and truncates the rest. So recovery
+ * would destroy messages if, for example, the checkpoint and journal had been replaced by older copies.
  *
  * @param hasLocalJournal true if local journal files hold all commands after the checkpoint, false if a Raft log does
  */
@@ -54,8 +54,8 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
                         applied,
                         seen.andThen(command -> reached.incrementAndGet()));
             } catch (CorruptFileException e) {
-                // If the checkpoint is outdated, report that instead of the journal error. A newer checkpoint may have
-                // legitimately deleted the journal files that the outdated one needs.
+                // An outdated checkpoint can make an intact journal look corrupt, because the journal files that follow
+                // the checkpoint may have been deleted since. In that case, report the checkpoint as the cause.
                 if (!isCheckpointCurrent) {
                     throw oldCheckpoint(checkpoint, saved, e);
                 }
@@ -98,9 +98,12 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
     }
 
     /**
-     * Checks that the recovered state includes every partition log and side log on disk. Must be called after the
-     * replay. A log is created only after its command is durable, so a crash cannot leave an unknown log. The check is
-     * skipped for a shard that uses Raft, because its commands are applied only after startup.
+     * Checks that every partition log and side log on disk is known to the recovered state. Must be called after the
+     * replay. A crash cannot explain an unknown log, because a log is created only after the command that creates it is
+     * durable.
+     *
+     * <p>Does nothing for a shard that uses Raft. Such a shard applies its latest commands only after startup, so its
+     * state is still incomplete.
      *
      * @throws StartupException if there are unknown segments, which a later topic or side log would overwrite
      */

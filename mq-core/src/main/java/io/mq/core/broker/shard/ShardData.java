@@ -34,9 +34,9 @@ import java.util.random.RandomGenerator;
 /**
  * The persistent part of a shard: its state, journal and checkpoints.
  *
- * <p>Opening a shard recovers it: it loads the last checkpoint, replays the journal, truncates the logs to match, and
- * takes a new checkpoint. The previous process may have left files that it did not fsync. The new checkpoint makes the
- * recovered data durable before any new write is acknowledged.
+ * <p>Opening a shard runs recovery, which loads the last checkpoint, replays the journal, and truncates any log data
+ * beyond the recovered state. Recovery ends with a new checkpoint, because the previous process may not have fsynced
+ * its files. This makes the recovered data durable before any new write is acknowledged.
  */
 public final class ShardData implements Closeable {
 
@@ -184,9 +184,11 @@ public final class ShardData implements Closeable {
     }
 
     /**
-     * Returns whether the Raft log may store payloads in separate, recycled files. Returns false while the node can
-     * still be rolled back to a version that cannot read those files. Also returns false while encryption is configured
-     * but not active yet, because plaintext would remain in the recycled files. Thread-safe.
+     * Returns whether the Raft log may store the payloads of large entries in separate files. Thread-safe.
+     *
+     * <p>The result is false during an upgrade from a version that cannot read payload files. It is also false while
+     * encryption is configured but not active yet: payload files are reused instead of deleted, so unencrypted messages
+     * would remain on disk.
      */
     public boolean mayKeepPayloadsApart() {
         boolean isEncryptionAhead =

@@ -10,18 +10,21 @@ import io.mq.core.memory.Share;
 public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
 
     /**
-     * The maximum size of a group commit. A larger group commit would not increase throughput, and would delay the next
-     * one.
+     * The maximum number of bytes that the journal writes with one fsync (a group commit). A larger write would not
+     * increase throughput, and would delay the commands that wait behind it.
      */
     private static final int GROUP_COMMIT_BYTES_MAX = 4 << 20;
 
     /**
-     * Appends of at least this size are written only to their segment, and the journal just references them. At this
-     * size an extra fsync costs less than writing the data twice.
+     * Appends of at least this size are written only to their segment, and the journal stores just a reference. Smaller
+     * appends are written to both. From this size on, the segment's extra fsync costs less than writing the data twice.
      */
     private static final int PLACED_BYTES_MIN = 256 << 10;
 
-    /** The minimum number of open files per shard. A log writes to one file while consumers read from others. */
+    /**
+     * The lower bound for a shard's limit on open files. Even a single log needs several open files, because it appends
+     * to one segment while consumers read older segments.
+     */
     private static final int OPEN_FILES_MIN = 8;
 
     /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */

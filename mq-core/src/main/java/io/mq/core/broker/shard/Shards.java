@@ -22,8 +22,8 @@ public final class Shards {
     private final boolean hasOthers;
 
     /**
-     * Whether all shard leaders act as group coordinators, which depends on the feature level. Stays true once set,
-     * because a shard's feature level is temporarily reset while the shard installs a snapshot.
+     * Caches the result of {@code spreadsReaders()} once it is true. The result depends on the shards' feature levels,
+     * and must not change back when a snapshot installation temporarily resets a level.
      */
     private volatile boolean spreadsReaders;
 
@@ -42,7 +42,7 @@ public final class Shards {
         return all.size();
     }
 
-    /** Returns shard 0, which holds the catalog. */
+    /** Returns the catalog shard (shard 0), which holds the cluster-wide metadata such as topics and group settings. */
     public Shard catalog() {
         return all.get(0);
     }
@@ -66,8 +66,8 @@ public final class Shards {
     }
 
     /**
-     * Returns whether group coordinators are spread over all shard leaders. If false, the catalog's leader coordinates
-     * all groups, as older versions of mq expect.
+     * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
+     * if the leader of the catalog shard coordinates every group, as older versions of mq expect.
      */
     public boolean spreadsReaders() {
         if (!spreadsReaders && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
@@ -117,8 +117,8 @@ public final class Shards {
     }
 
     /**
-     * Runs an action on a topic. An unknown topic may just have been created through another node. If there are several
-     * shards, this node therefore catches up before it reports the topic as missing.
+     * Looks up a topic and passes it to the action. If the topic is unknown and there are several shards, this node
+     * catches up and looks again, because another node may have just created the topic.
      */
     public <T> CompletableFuture<T> withTopic(String name, Function<Topic, CompletableFuture<T>> action) {
         return withPartition(name, 0, action);

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One page of a listing, sorted by name by default. The page token is the last name on the page. An item that exists
- * throughout the listing is therefore never skipped or repeated, even if other items are added or removed.
+ * One page of a listing. By default, items are sorted by name, and the page token is the name of the page's last item.
+ * The next page starts after that name, so adding or removing an item between requests never causes other items to be
+ * skipped or repeated.
  *
  * @param nextToken the token for requesting the next page; empty on the last page
  */

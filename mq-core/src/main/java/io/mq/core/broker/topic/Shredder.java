@@ -12,9 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a topic and makes its copies unreadable (crypto-shredding). Logs, checkpoints and backups still contain the
- * topic key, wrapped by the master key. After the deletion, the cluster therefore switches to a spare master key. Once
- * the operator destroys the older master keys, nobody can unwrap the topic key.
+ * Deletes a topic and makes all remaining copies of it unreadable (crypto-shredding).
+ *
+ * <p>A topic's messages are encrypted with a topic key, which is in turn encrypted with the master key. Deleting the
+ * topic is not enough, because logs, checkpoints and backups still contain the encrypted topic key. So the cluster also
+ * switches to a spare master key. Once the operator destroys the older master keys, nobody can decrypt the topic key.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -23,8 +25,8 @@ public final class Shredder {
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /**
-     * The maximum number of polls for the end of the key rotation. All polls together take ten seconds. That is long
-     * enough to rewrap a thousand topic keys, and shorter than client timeouts.
+     * How many times a shred request checks whether the key rotation has finished. At 100 ms per check, the request
+     * waits up to ten seconds. That is enough to rewrap a thousand topic keys, and is shorter than client timeouts.
      */
     private static final int LOOKS_MAX = 100;
 
@@ -41,8 +43,8 @@ public final class Shredder {
     }
 
     /**
-     * Deletes a topic and rotates the master key. Fails with {@link Reason#MASTER_KEY_MISSING}, without deleting
-     * anything, unless all nodes use encryption and have a spare key.
+     * Deletes a topic and rotates the master key. All nodes must use encryption and have a spare master key. Otherwise
+     * the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
      */
     public CompletableFuture<Shredded> shred(String name) {
         return shards.caughtUp()
@@ -81,8 +83,9 @@ public final class Shredder {
     }
 
     /**
-     * Switches to the next spare master key. The spare is chosen only after the topic is deleted. Until then, a
-     * concurrent shred of another topic could start using the same spare, and wrap this topic's key with it.
+     * Switches to the next unused spare master key. The key must be chosen after the topic is deleted. If it were
+     * chosen earlier, a concurrent shred of another topic could activate the same key and rewrap this topic's key with
+     * it. This topic would then stay decryptable.
      */
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Propagates topic changes from the catalog to the other shards. The node that changes the catalog also submits the
- * change to each shard. If that fails, the shard's leader later detects the difference and repairs it.
+ * Copies topic changes from the catalog shard to the other shards. The node that changes the catalog also submits the
+ * change to each shard. If a shard misses a change, the shard's leader applies it later, when it compares the shard
+ * with the catalog.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -81,8 +82,9 @@ public final class TopicPropagator {
     }
 
     /**
-     * Deletes a topic from a shard only if the catalog records its deletion. A topic can also be missing because this
-     * node's catalog replica lags or is installing a snapshot.
+     * Deletes a topic from a shard, after confirming that the catalog has recorded the topic's deletion. The topic's
+     * absence from the catalog is not proof enough, because this node's catalog replica may be lagging or installing a
+     * snapshot.
      */
     private void deleteWhereDeleted(Shard shard, Topic topic) {
         Shard catalog = shards.catalog();

@@ -47,8 +47,8 @@ public final class Topics {
     private final InstantSource clock;
 
     /**
-     * Set once during startup. It cannot be a constructor argument, because the queues that supply it are created after
-     * this object.
+     * The hook that runs before a topic is deleted. Set once during startup. It is not a constructor argument because
+     * it comes from {@code Queues}, which is created after this object.
      */
     private volatile Function<Topic, CompletableFuture<Void>> beforeDeletion;
 
@@ -102,14 +102,14 @@ public final class Topics {
     }
 
     /**
-     * Returns the dead-letter topic of {@code origin}. Creates the dead-letter topic or adds partitions to it, so that
-     * each partition of {@code origin} has a counterpart. The limits on topics and partitions do not apply, because
+     * Returns the dead-letter topic of {@code origin}, with at least as many partitions as {@code origin}. Creates the
+     * topic or adds partitions if necessary. The limits on the number of topics and partitions are ignored, because
      * dead letters must always have a destination.
      */
     public CompletableFuture<Topic> mirror(Topic origin) {
         if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
-            // Queue groups normally reject topic names this long, but a group that was converted from a log group may
-            // already read such a topic.
+            // A queue group cannot start reading a topic with such a long name. This case can still occur if the group
+            // began reading the topic as a log group, and was converted to a queue group later.
             return CompletableFuture.failedFuture(Bounds.invalid(
                     "topic",
                     "has no room in its name for '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
@@ -152,8 +152,8 @@ public final class Topics {
                 .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
                 .whenComplete((deleted, failure) ->
                         shards.catalog().data().checkpointer().want())
-                // Ignore failures here. The catalog has recorded the deletion, and each shard's leader later applies
-                // any deletion that its shard missed.
+                // Report success even if the deletion did not reach every shard. The catalog has recorded the deletion,
+                // so each shard's leader will apply it later.
                 .thenCompose(deleted -> propagator.delete(deleted).handle((reported, failure) -> deleted));
     }
 

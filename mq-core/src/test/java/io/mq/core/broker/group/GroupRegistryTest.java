@@ -54,7 +54,7 @@ class GroupRegistryTest {
     }
 
     @Test
-    void allShardsHaveARecordUntilItsGroupIsDeletedOrLeftWithoutOffsets() {
+    void groupRecordStaysInAllShardsUntilGroupIsDeletedOrHasNoOffsets() {
         for (Shard shard : shards.all()) {
             shard.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
             shard.journal().submit(new PutTopicCommand(TOPIC)).join();

@@ -66,7 +66,7 @@ class GroupStarterTest {
                     new MemoryAccount(Share.BATCH_CACHE, 9 << 20)),
             new GroupSequencer());
 
-    /** One element for each time that the starter reported stored offsets, with the partitions that it reported. */
+    /** The partition numbers that the starter passed to its {@code onStored} callback, with one element per call. */
     private final Queue<Collection<Integer>> stored = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
@@ -96,12 +96,12 @@ class GroupStarterTest {
     }
 
     @Test
-    void groupDoesNotBeginWhereItHasAnOffsetThatIsYetToBeHeardOf() {
+    void laggingReplicaDoesNotOverwriteCommittedOffsetWithInitialOffset() {
         commit(catalog, TOPIC.partition(0), 0);
         barriers.hold();
         CompletableFuture<Void> begun = starter.begin("g", TOPIC, StartPosition.LATEST, stored::add);
         barriers.awaitHeld();
-        assertThat(stored).as("partitions that wait for nothing").containsExactly(List.of(0));
+        assertThat(stored).as("partitions with a known offset").containsExactly(List.of(0));
         commit(other, TOPIC.partition(1), 1);
         barriers.release();
         assertThat(begun).succeedsWithin(Duration.ofSeconds(20));

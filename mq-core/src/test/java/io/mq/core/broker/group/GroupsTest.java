@@ -55,7 +55,7 @@ class GroupsTest {
     }
 
     @Test
-    void descriptionTellsOffsetsAndLag() {
+    void descriptionIncludesOffsetsAndLag() {
         groups.commit("g", "t", 0, 4, "note").join();
         assertThat(groups.describe("g").lag()).isEqualTo(6);
         GroupPartition first = partition("g", 0);
@@ -71,7 +71,7 @@ class GroupsTest {
     }
 
     @Test
-    void descriptionTellsMembersAndTheirPositions() {
+    void descriptionIncludesMembersAndPositions() {
         RecordingSubscriber subscriber = new RecordingSubscriber(3);
         fixture.join("g", "c1", "t", subscriber);
         await().until(() -> subscriber.payloads().size() == 3);
@@ -86,14 +86,14 @@ class GroupsTest {
     }
 
     @Test
-    void commitsNeverGoBackAndAnswerWhatIsCommitted() {
+    void lowerCommitIsIgnoredAndReturnsCurrentOffset() {
         assertThat(groups.commit("g", "t", 0, 4, "").join().offset()).isEqualTo(4);
         assertThat(groups.commit("g", "t", 0, 2, "").join().offset()).isEqualTo(4);
         assertThat(groups.commit("g", "t", 0, 10, "").join().offset()).isEqualTo(10);
     }
 
     @Test
-    void offsetBeyondTheEndIsRefused() {
+    void offsetBeyondTheEndIsRejected() {
         BrokerException refusal = (BrokerException) catchThrowableOfType(
                         CompletionException.class,
                         () -> groups.commit("g", "t", 0, 11, "").join())
@@ -103,7 +103,7 @@ class GroupsTest {
     }
 
     @Test
-    void namesAreThoseOfGroupsWithOffsetsOrMembers() {
+    void listsGroupsWithOffsetsOrMembers() {
         groups.commit("b", "t", 0, 1, "").join();
         fixture.join("a", "c", "t", new RecordingSubscriber(0));
         assertThat(groups.names()).containsExactly("a", "b");
@@ -121,7 +121,7 @@ class GroupsTest {
     }
 
     @Test
-    void groupIsDeletedWhenItHasNoMembers() {
+    void groupCanBeDeletedOnlyWithoutMembers() {
         groups.commit("g", "t", 0, 4, "").join();
         Subscription subscription = fixture.join("g", "c", "t", new RecordingSubscriber(0));
         assertThat(refusal(() -> groups.delete("g").join())).isEqualTo(Reason.GROUP_HAS_MEMBERS);
@@ -132,7 +132,7 @@ class GroupsTest {
     }
 
     @Test
-    void offsetsInATopicAreThoseOfAllItsPartitions() {
+    void offsetsAreListedForEveryPartition() {
         groups.commit("g", "t", 0, 4, "").join();
         assertThat(groups.offsets("g", "t")).hasSize(2);
         fixture.create("other", 1);
@@ -142,14 +142,14 @@ class GroupsTest {
     }
 
     @Test
-    void offsetsOfADeletedTopicAreGone() {
+    void deletingTopicDeletesItsOffsets() {
         groups.commit("g", "t", 0, 4, "").join();
         fixture.broker().topics().delete("t").join();
         assertThat(groups.names()).isEmpty();
     }
 
     @Test
-    void consumerIsRefusedWithAnInvalidName() {
+    void rejectsInvalidGroupNameOrConsumerId() {
         assertThat(refusal(() -> fixture.join("g/", "c", "t", new RecordingSubscriber(0))))
                 .isEqualTo(Reason.INVALID_NAME);
         assertThat(refusal(() -> fixture.join("g", "c/", "t", new RecordingSubscriber(0))))

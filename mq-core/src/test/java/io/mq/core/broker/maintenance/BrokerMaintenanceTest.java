@@ -68,7 +68,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void checkpointIsTakenWhenItsTimeHasCome() {
+    void checkpointIsTakenAfterInterval() {
         fixture.set("mq.checkpoint.interval", "100ms");
         start();
         fixture.create("t", 1);
@@ -90,7 +90,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void checkpointThatFoundTheDiskFullIsNotCountedAsOne() {
+    void checkpointAttemptOnFullDiskIsNotCounted() {
         fixture.set("mq.checkpoint.interval", "100ms");
         start();
         fixture.create("t", 1);
@@ -104,7 +104,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void messagesOlderThanTheDefaultGo() {
+    void defaultRetentionDeletesOldMessages() {
         fixture.set("mq.topic.retention", "1h");
         start();
         fixture.create("t", 1);
@@ -118,7 +118,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void topicsOwnRetentionCountsInPlaceOfTheDefault() {
+    void topicRetentionOverridesDefault() {
         fixture.set("mq.topic.retention", "1h");
         start();
         fixture.broker()
@@ -141,7 +141,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void partitionThatCannotBeReadKeepsNoOtherFromBeingCut() {
+    void corruptPartitionDoesNotBlockRetentionOfOthers() {
         fixture.set("mq.topic.retention", "1h");
         start();
         fixture.create("damaged", 1);
@@ -159,7 +159,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void oldestSegmentsGoWhenThereAreTooManyBytesAndTheirDiskIsFreed() {
+    void sizeRetentionDeletesOldestSegmentFiles() {
         fixture.set("mq.topic.retention-bytes", "100KiB");
         start();
         fixture.create("t", 1);
@@ -173,7 +173,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void groupMemberThatTakesNothingIsEnded() {
+    void stalledGroupMemberIsDisconnected() {
         fixture.set("mq.delivery.stall-timeout", "100ms");
         start();
         fixture.create("t", 1);
@@ -185,7 +185,7 @@ class BrokerMaintenanceTest {
     }
 
     @Test
-    void failureOfOneAttemptDoesNotEndTheRepetition() {
+    void periodicTaskRunsAgainAfterFailure() {
         fixture.set("mq.checkpoint.interval", "100ms");
         start();
         fixture.store().failWith(new IOException("database is broken"));

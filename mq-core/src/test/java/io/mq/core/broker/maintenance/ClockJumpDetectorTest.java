@@ -20,7 +20,7 @@ class ClockJumpDetectorTest {
     }
 
     @Test
-    void clockThatGoesWithTheTimeDoesNotJump() {
+    void smallDriftIsNotAJump() {
         for (int hour = 0; hour < 1000; hour++) {
             pass(HOUR);
             now = now.plusSeconds(1);
@@ -29,7 +29,7 @@ class ClockJumpDetectorTest {
     }
 
     @Test
-    void jumpCountsForAsLongAsAsked() {
+    void jumpIsReportedOnlyWithinGivenPeriod() {
         now = now.plus(HOUR);
         assertThat(jumps.isWithin(HOUR)).isTrue();
         pass(HOUR.minusNanos(1));
@@ -39,7 +39,7 @@ class ClockJumpDetectorTest {
     }
 
     @Test
-    void clockThatGoesBackJumpsWhenItIsPutRight() {
+    void backwardJumpIsIgnoredButItsCorrectionIsDetected() {
         now = now.minus(HOUR);
         assertThat(jumps.isWithin(HOUR)).isFalse();
         now = now.plus(HOUR);

@@ -10,7 +10,7 @@ class RateTest {
     private final Rate rate = new Rate();
 
     @Test
-    void steadyFlowIsItsRate() {
+    void convergesToConstantRate() {
         for (int second = 1; second <= 100; second++) {
             rate.sample(50L * second, 1);
         }
@@ -18,7 +18,7 @@ class RateTest {
     }
 
     @Test
-    void flowThatEndsIsForgottenWithinAMinute() {
+    void decaysWithinAMinuteAfterTrafficStops() {
         for (int second = 1; second <= 100; second++) {
             rate.sample(1000L * second, 1);
         }
@@ -29,7 +29,7 @@ class RateTest {
     }
 
     @Test
-    void lengthOfTheSamplesChangesNothing() {
+    void rateIsIndependentOfSamplingInterval() {
         Rate fine = new Rate();
         for (int tenth = 1; tenth <= 200; tenth++) {
             fine.sample(5L * tenth, 0.1);

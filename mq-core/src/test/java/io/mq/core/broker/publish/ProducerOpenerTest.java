@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Uses a catalog and a second shard, each with its own journal. */
+/** Tests opening a producer on two shards: the catalog shard and one other shard, each with its own journal. */
 class ProducerOpenerTest {
 
     private static final long PRODUCER = 7;
@@ -98,7 +98,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void eachEpochIsKnownInAllShards() {
+    void newEpochIsPropagatedToAllShards() {
         assertThat(open().epoch()).isEqualTo(1);
         assertThat(open().epoch()).isEqualTo(2);
         assertThat(epochIn(catalog)).isEqualTo(2);
@@ -106,7 +106,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void epochForOneShardBeginsThereAndInTheCatalogAlone() {
+    void openingForOneShardUpdatesOnlyThatShardAndCatalog() {
         assertThat(opener.open(TOPIC, only(0)).join().epoch()).isEqualTo(1);
         assertThat(other.data().state().producers().find(PRODUCER)).isEmpty();
         assertThat(opener.open(TOPIC, only(1)).join().epoch()).isEqualTo(2);
@@ -118,7 +118,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void producerThatTheCatalogHasForgottenGoesOnWhereItWas() {
+    void producerExpiredFromCatalogContinuesWithNextEpoch() {
         other.data().journal().submit(epochCommand(9)).join();
         assertThat(open().epoch()).isEqualTo(10);
         assertThat(epochIn(catalog)).isEqualTo(10);
@@ -126,11 +126,11 @@ class ProducerOpenerTest {
     }
 
     /**
-     * This node's catalog replica lags, and lacks the producer's newest epoch. The node must not conclude that the
-     * catalog has expired the producer, and fence that epoch.
+     * The producer has epoch 9, but this node's catalog replica has not applied that epoch yet. This looks as if the
+     * catalog had expired the producer. The node must catch up before it decides, because a retry would fence epoch 9.
      */
     @Test
-    void epochThatThisNodeHasYetToHearOfIsNotEnded() {
+    void laggingCatalogReplicaDoesNotFenceCurrentEpoch() {
         other.data().journal().submit(epochCommand(9)).join();
         barriers.hold();
         CompletableFuture<Opened> opening = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
@@ -146,7 +146,7 @@ class ProducerOpenerTest {
      * A client abandons a stream that is slow to open, and opens another. The slow stream must not fence the new one.
      */
     @Test
-    void epochThatBeginsSlowlyDoesNotEndTheNextOne() {
+    void slowOpenDoesNotFenceNewerEpoch() {
         way.hold();
         CompletableFuture<Opened> slow = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
         way.awaitHeld();
@@ -159,11 +159,11 @@ class ProducerOpenerTest {
     }
 
     /**
-     * A request to open a producer can arrive late through another node, after the client has retried it. The producer
-     * has a newer epoch by then, so the late request must be rejected.
+     * A forwarded request to open a producer can be delayed until after the client's retry has succeeded. The producer
+     * has a newer epoch by then, so the delayed request must be rejected.
      */
     @Test
-    void epochThatIsToFollowAnEarlierOneDoesNotBegin() {
+    void rejectsStalePreviousEpoch() {
         assertThat(opener.open(TOPIC, after(0)).join().epoch()).isEqualTo(1);
         assertFenced(opener.open(TOPIC, after(0)));
         assertThat(epochIn(other)).isEqualTo(1);
@@ -173,7 +173,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void epochFollowsOneThatTheCatalogHasForgotten() {
+    void acceptsCurrentEpochAsPreviousEvenIfCatalogHasExpiredProducer() {
         other.data().journal().submit(epochCommand(9)).join();
         assertThat(opener.open(TOPIC, after(9)).join().epoch()).isEqualTo(10);
         assertFenced(opener.open(TOPIC, after(8)));
@@ -181,7 +181,7 @@ class ProducerOpenerTest {
     }
 
     @Test
-    void epochThatIsToFollowAnEarlierOneDoesNotBeginWhereOnlyAnotherShardKnowsTheLaterOne() {
+    void rejectsStalePreviousEpochEvenIfCatalogHasExpiredProducer() {
         other.data().journal().submit(epochCommand(9)).join();
         assertFenced(opener.open(TOPIC, after(5)));
         assertThat(epochIn(other)).isEqualTo(9);

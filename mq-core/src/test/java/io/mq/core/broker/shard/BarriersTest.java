@@ -71,7 +71,7 @@ class BarriersTest {
     }
 
     @Test
-    void aBarrierIsPassedOnceItIsCommitted() {
+    void barrierCompletesWhenItsCommandCommits() {
         CompletableFuture<Void> passed = barriers.pass();
         assertThat(passed).isNotDone();
         submitted.get(0).complete(true);
@@ -84,7 +84,7 @@ class BarriersTest {
      * started.
      */
     @Test
-    void whoeverComesLaterWaitsForTheNextOneAndSharesIt() {
+    void laterCallersShareNextBarrier() {
         CompletableFuture<Void> first = barriers.pass();
         CompletableFuture<Void> second = barriers.pass();
         CompletableFuture<Void> third = barriers.pass();
@@ -102,9 +102,9 @@ class BarriersTest {
         assertThat(fourth).isCompleted();
     }
 
-    /** A barrier fails with an unknown outcome when the leader changes. */
+    /** Simulates a leader change, which fails the barrier command with {@code OUTCOME_UNKNOWN}. */
     @Test
-    void oneThatCameToNothingIsTriedAgain() {
+    void barrierWithUnknownOutcomeIsRetried() {
         CompletableFuture<Void> passed = barriers.pass();
         submitted.get(0).completeExceptionally(BrokerException.of(Reason.OUTCOME_UNKNOWN, "who knows"));
         await().atMost(Duration.ofSeconds(10)).until(() -> submitted.size() == 2);
@@ -114,7 +114,7 @@ class BarriersTest {
     }
 
     @Test
-    void whereNothingIsCommittedThatIsSaid() {
+    void barrierFailsWithNotLeaderIfShardCannotCommit() {
         refusesAtOnce = true;
         assertThat(barriers.pass())
                 .failsWithin(Duration.ofSeconds(20))

@@ -64,7 +64,7 @@ class BitRotTest {
     }
 
     @Test
-    void isNeverDelivered() {
+    void corruptMessageIsNeverDelivered() {
         int[] outcomes = new int[3];
         Seeds.forEach(400, random -> {
             SimulatedDisk found = disk.afterPowerCut(Survival.EVERYTHING, new Random(1));
@@ -85,15 +85,16 @@ class BitRotTest {
             }
         });
         if (Seeds.areMany()) {
-            assertThat(outcomes[0]).as("bits that did not matter").isPositive();
-            assertThat(outcomes[1]).as("bits that a reader found").isPositive();
-            assertThat(outcomes[2]).as("bits that a start found").isPositive();
+            assertThat(outcomes[0]).as("harmless bit flips").isPositive();
+            assertThat(outcomes[1]).as("bit flips detected on read").isPositive();
+            assertThat(outcomes[2]).as("bit flips detected at startup").isPositive();
         }
     }
 
     /** Returns 1 if any message is unreadable, and 0 otherwise. */
     private int readAll(SegmentLog log, Path damaged, String when) throws Exception {
-        // Corruption in the journal's last block is indistinguishable from a write torn by a power failure.
+        // If the journal is damaged, the last message may be missing. Recovery cannot distinguish a corrupt last block
+        // from a write torn by a power failure, and discards the block.
         int end = (int) log.end();
         boolean isJournal = damaged.toString().endsWith(".journal");
         assertThat(end).as(when).isIn(MESSAGES, isJournal ? MESSAGES - 1 : MESSAGES);

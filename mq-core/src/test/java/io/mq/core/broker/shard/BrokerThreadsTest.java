@@ -16,9 +16,9 @@ class BrokerThreadsTest {
 
     private final BrokerThreads threads = BrokerThreads.start(2, new MemoryAccount(Share.LARGE_READS, 1));
 
-    /** The data directory is unlocked after the stop, so no thread of this broker may still be using it. */
+    /** The broker unlocks the data directory after {@code stop()} returns, so no task may still be running by then. */
     @Test
-    void stopWaitsForWhatRunsEvenWhereTheCallerIsInterrupted() {
+    void stopWaitsForRunningTasksEvenIfInterrupted() {
         CountDownLatch isDone = new CountDownLatch(1);
         CompletableFuture<Boolean> wasInterruptedAtWork = CompletableFuture.supplyAsync(
                 () -> {
@@ -45,7 +45,7 @@ class BrokerThreadsTest {
     }
 
     @Test
-    void stoppedThreadsTakeNothingMore() {
+    void stoppedPoolRejectsNewTasks() {
         threads.stop();
         assertThat(catchThrowable(() -> threads.delivery().execute(() -> {})))
                 .isInstanceOf(RejectedExecutionException.class);

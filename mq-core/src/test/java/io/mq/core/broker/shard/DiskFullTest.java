@@ -127,7 +127,7 @@ class DiskFullTest {
 
     @Test
     @Tag("slow")
-    void fromAnyGrowthOnLosesNothingAcknowledgedAndEndsByItself() throws IOException {
+    void recoversFromFullDiskAtAnyWriteWithoutLosingAcknowledgedData() throws IOException {
         int stalls = 0;
         int refusals = 0;
         Set<Long> sizes = sizesOnTheWay();
@@ -152,12 +152,12 @@ class DiskFullTest {
             shardRun.assertFoundAfter(Survival.NOTHING, when + ", then room again, then a power cut");
             shardRun.fixture.close();
         }
-        assertThat(stalls).as("times when messages waited for their segment").isGreaterThan(10);
+        assertThat(stalls).as("runs with stalled segment writes").isGreaterThan(10);
         assertThat(refusals).as("refused commands").isGreaterThan(100);
     }
 
     @Test
-    void noRoomForAnotherFileLosesNothingAcknowledgedAndEndsByItself() throws IOException {
+    void recoversFromFullDiskAtFileCreationWithoutLosingAcknowledgedData() throws IOException {
         for (int n = 1; n <= 20; n++) {
             ShardRun shardRun = new ShardRun();
             int[] creations = {n};
@@ -178,7 +178,7 @@ class DiskFullTest {
     }
 
     @Test
-    void commitsGoOnWhileMessagesWaitForTheirSegment() throws IOException {
+    void offsetCommitsSucceedWhileSegmentWritesAreStalled() throws IOException {
         ShardRun shardRun = new ShardRun();
         shardRun.publish(0);
         shardRun.disk.setCapacity(shardRun.usedBytes());

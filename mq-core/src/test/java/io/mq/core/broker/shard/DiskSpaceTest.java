@@ -82,7 +82,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void publishingIsRefusedBelowTheMarkAndGoesOnByItselfAboveIt() {
+    void publishingStopsBelowMinimumFreeSpaceAndResumesAutomatically() {
         fillDisk();
         BrokerException refusal = refusal();
         assertThat(refusal.reason()).isEqualTo(Reason.DISK_FULL);
@@ -94,14 +94,14 @@ class DiskSpaceTest {
     }
 
     @Test
-    void markHoldsFromTheFirstMomentOn() throws IOException {
+    void minimumFreeSpaceIsEnforcedImmediatelyAfterStartup() throws IOException {
         disk.usableBytes = 0;
         fixture.restart();
         assertThat(refusal().reason()).isEqualTo(Reason.DISK_FULL);
     }
 
     @Test
-    void consumersAndCommitsGoOnBelowTheMark() {
+    void consumingAndCommittingWorkOnLowDiskSpace() {
         fillDisk();
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         fixture.join("g", "c", "t", subscriber);
@@ -112,7 +112,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void retentionAndDeletionGoOnBelowTheMark() {
+    void retentionAndTopicDeletionWorkOnLowDiskSpace() {
         fillDisk();
         fixture.broker()
                 .topics()
@@ -133,7 +133,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void deadLettersAreRefusedBelowTheMarkToo() {
+    void deadLetterPublishIsRejectedOnLowDiskSpace() {
         fillDisk();
         PublishRequest request = new PublishRequest(
                 "t", OptionalInt.empty(), Records.record("x"), true, Optional.of(Durability.FSYNCED));
@@ -146,7 +146,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void fullDiskIsAProblemOfABrokerThatIsReady() {
+    void fullDiskIsReportedButBrokerStaysReady() {
         fillDisk();
         BrokerHealth health = fixture.broker().status().health();
         assertThat(health.isLive()).isTrue();
@@ -160,7 +160,7 @@ class DiskSpaceTest {
      * is filling up.
      */
     @Test
-    void producerThatIsFasterThanTheLooksAtTheDiskIsStopped() {
+    void fastProducerIsStoppedBetweenDiskSpaceChecks() {
         disk.usableBytes = 2 << 20;
         Awaitility.await().until(() -> fixture.broker().status().usableDiskBytes() == 2 << 20);
         BrokerException refusal = catchThrowableOfType(BrokerException.class, () -> {

@@ -92,7 +92,7 @@ class LimitsTest {
     }
 
     @Test
-    void messageBytes() {
+    void enforcesMessageSizeLimit() {
         start("mq.limits.message-bytes-max", "1000");
         Header header = new Header("name", "value");
         publish(Records.record("key", "x".repeat(1000 - 3 - 9), header));
@@ -108,7 +108,7 @@ class LimitsTest {
     }
 
     @Test
-    void messageBytesOfATopic() {
+    void enforcesTopicMessageSizeLimit() {
         start("mq.limits.message-bytes-max", "1000");
         fixture.broker().topics().alter("t", 0, messageBytesMax(10)).join();
         publish(Records.record("x".repeat(10)));
@@ -119,7 +119,7 @@ class LimitsTest {
     }
 
     @Test
-    void messageBytesThatATopicMaySay() {
+    void topicMessageSizeLimitCannotExceedBrokerLimit() {
         start("mq.limits.message-bytes-max", "1000");
         fixture.broker().topics().create("most", 1, messageBytesMax(1000)).join();
         assertRefused(
@@ -139,7 +139,7 @@ class LimitsTest {
     }
 
     @Test
-    void headerBytes() {
+    void enforcesHeaderSizeLimit() {
         start("mq.limits.header-bytes-max", "10");
         publish(Records.record("k", "", new Header("12345", "67890")));
         assertRefused(
@@ -153,7 +153,7 @@ class LimitsTest {
     }
 
     @Test
-    void headers() {
+    void enforcesHeaderCountLimit() {
         start("mq.limits.headers-max", "3");
         publish(new Record(Optional.empty(), Records.bytes(""), Collections.nCopies(3, new Header("a", "b"))));
         assertRefused(
@@ -164,14 +164,14 @@ class LimitsTest {
     }
 
     @Test
-    void keyBytes() {
+    void enforcesKeySizeLimit() {
         start("mq.limits.key-bytes-max", "5");
         publish(Records.record("12345", ""));
         assertRefused(Reason.MESSAGE_TOO_LARGE, "mq.limits.key-bytes-max", () -> publish(Records.record("123456", "")));
     }
 
     @Test
-    void nameChars() {
+    void enforcesNameLengthLimit() {
         start("mq.limits.name-chars-max", "5");
         fixture.create("12345", 1);
         fixture.broker().groups().commit("12345", "t", 0, 0, "").join();
@@ -190,7 +190,7 @@ class LimitsTest {
     }
 
     @Test
-    void metadataChars() {
+    void enforcesCommitMetadataLengthLimit() {
         start("mq.limits.metadata-chars-max", "5");
         fixture.broker().groups().commit("g", "t", 0, 0, "12345").join();
         assertRefused(
@@ -200,7 +200,7 @@ class LimitsTest {
     }
 
     @Test
-    void topics() {
+    void enforcesTopicCountLimit() {
         start("mq.limits.topics-max", "2");
         fixture.create("second", 1);
         assertRefused(Reason.LIMIT_REACHED, "mq.limits.topics-max", () -> fixture.create("third", 1));
@@ -210,7 +210,7 @@ class LimitsTest {
     }
 
     @Test
-    void topicPartitions() {
+    void enforcesPartitionsPerTopicLimit() {
         start("mq.limits.topic-partitions-max", "3");
         fixture.create("three", 3);
         assertRefused(Reason.LIMIT_REACHED, "mq.limits.topic-partitions-max", () -> fixture.create("four", 4));
@@ -224,7 +224,7 @@ class LimitsTest {
     }
 
     @Test
-    void partitions() {
+    void enforcesTotalPartitionLimit() {
         start("mq.limits.partitions-max", "5");
         fixture.create("three", 3);
         assertRefused(Reason.LIMIT_REACHED, "mq.limits.partitions-max", () -> fixture.create("two", 2));
@@ -239,7 +239,7 @@ class LimitsTest {
     }
 
     @Test
-    void groups() {
+    void enforcesGroupCountLimit() {
         start("mq.limits.groups-max", "2");
         fixture.broker().groups().commit("a", "t", 0, 0, "").join();
         fixture.broker().groups().commit("b", "t", 0, 0, "").join();
@@ -256,7 +256,7 @@ class LimitsTest {
     }
 
     @Test
-    void groupThatHasNeverCommittedMakesRoom() {
+    void idleGroupWithoutCommitsIsEvictedAtGroupLimit() {
         start("mq.limits.groups-max", "2");
         fixture.broker().groups().commit("kept", "t", 0, 0, "").join();
         for (int i = 0; i < 5; i++) {
@@ -269,7 +269,7 @@ class LimitsTest {
     }
 
     @Test
-    void groupMembers() {
+    void enforcesGroupMemberLimit() {
         start("mq.limits.group-members-max", "2");
         fixture.join("g", "1", "t", new RecordingSubscriber(0));
         fixture.join("g", "2", "t", new RecordingSubscriber(0));
@@ -281,7 +281,7 @@ class LimitsTest {
     }
 
     @Test
-    void subscriptions() {
+    void enforcesSubscriptionLimit() {
         start("mq.limits.subscriptions-max", "2");
         fixture.join("g", "1", "t", new RecordingSubscriber(0));
         fixture.join("h", "1", "t", new RecordingSubscriber(0));
@@ -293,7 +293,7 @@ class LimitsTest {
     }
 
     @Test
-    void inFlightBytes() {
+    void enforcesInFlightBytesLimit() {
         start("mq.limits.in-flight-bytes-max", "1MiB");
         disk.shut();
         List<CompletableFuture<Published>> futures = new ArrayList<>();
@@ -305,7 +305,8 @@ class LimitsTest {
         Map<Boolean, List<CompletableFuture<Published>>> byRefusal =
                 futures.stream().collect(Collectors.partitioningBy(CompletableFuture::isCompletedExceptionally));
         List<CompletableFuture<Published>> refused = byRefusal.get(true);
-        // A sixteenth of the journal's memory share stays free for small commands.
+        // Only 9 of the 20 publishes fit, because a sixteenth of the journal's memory is reserved for small commands
+        // such as the commit below.
         assertThat(refused).hasSize(11);
         CompletableFuture<?> commit = fixture.broker().groups().commit("g", "t", 0, 0, "");
         assertThat(commit).isNotDone();
@@ -324,7 +325,7 @@ class LimitsTest {
     }
 
     @Test
-    void producersBeyondTheLimitAreRefusedAndKnownOnesGoOn() {
+    void producerLimitRejectsOnlyNewProducers() {
         fixture.set("mq.limits.producers-max", "2").start();
         fixture.create("t", 1);
         fixture.broker().batchPublisher().start(ProducerOpenRequest.of("t", 1)).join();
@@ -345,7 +346,7 @@ class LimitsTest {
     }
 
     @Test
-    void partitionsOfProducersBeyondTheLimitAreRefusedAndKnownOnesGoOn() {
+    void producerPartitionLimitRejectsOnlyNewPartitions() {
         fixture.set("mq.limits.producer-partitions-max", "1").start();
         fixture.create("t", 2);
         fixture.broker().batchPublisher().start(ProducerOpenRequest.of("t", 1)).join();
@@ -365,9 +366,9 @@ class LimitsTest {
                 .join();
     }
 
-    /** Every new limit needs a test in this class. */
+    /** Fails when a new limit is added, as a reminder to test that limit in this class. */
     @Test
-    void thereAreNoOtherLimits() {
+    void everyLimitSettingIsTested() {
         assertThat(Settings.all())
                 .extracting(Setting::key)
                 .filteredOn(key -> key.startsWith("mq.limits."))
@@ -390,7 +391,7 @@ class LimitsTest {
     }
 
     @Test
-    void messageThatDoesNotFitAJournalFileIsRefusedAtTheStart() {
+    void startupFailsIfMessageSizeLimitExceedsJournalFileCapacity() {
         fixture.set("mq.limits.message-bytes-max", "1MiB");
         StartupException refusal = catchThrowableOfType(StartupException.class, fixture::config);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.BAD_CONFIGURATION);
@@ -405,7 +406,7 @@ class LimitsTest {
     }
 
     @Test
-    void largestMessageThatTheConfigurationAllowsIsTaken() {
+    void acceptsMessageOfMaximumSize() {
         start("mq.limits.message-bytes-max", "950KiB");
         publish(Records.record("x".repeat(950 << 10)));
         assertThat(fixture.fetch("t", 0, 0)).singleElement().asString().hasSize(950 << 10);

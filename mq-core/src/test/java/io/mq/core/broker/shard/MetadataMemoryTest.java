@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests metadata that exceeds its memory share, although the numbers of topics, groups and so on are each within their
- * limits. The numbers multiply: each group can have an offset in each partition.
+ * Tests the memory limit for metadata. This limit can be reached even if the numbers of topics, partitions and groups
+ * are all within their own limits, because each group can have an offset in each partition.
  */
 class MetadataMemoryTest {
 
@@ -66,8 +66,9 @@ class MetadataMemoryTest {
     }
 
     /**
-     * Makes the broker measure its metadata again, by provoking a rejected request. The last periodic measurement may
-     * be too high, because it counts a concurrent command twice.
+     * Forces an exact measurement of the metadata. The periodic measurement can be too high, because it may count a
+     * concurrent command twice. The broker measures again before it rejects a request, so this method provokes a
+     * rejection.
      */
     private void measureMetadata() {
         MemoryAccount account = broker.memory().account(Share.METADATA);
@@ -95,7 +96,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void fullShareRefusesNewOffsetsButNotTheProgressOfExistingOnes() {
+    void fullBudgetRejectsNewOffsetsButAllowsUpdates() {
         fixture.publish("t", 0, "m");
         commit("g", 0, 0, NOTE);
         leave(Share.METADATA, 1000);
@@ -108,7 +109,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void concurrentCreationsCannotAllPassTheCheck() {
+    void concurrentTopicCreationsCannotExceedBudget() {
         leave(Share.METADATA, 20_000);
         disk.shut();
 
@@ -122,7 +123,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void largeTopicIsCheckedAgainstWhatOtherNodesHaveJustAdded() throws IOException {
+    void metadataIsMeasuredAgainBeforeAdmittingLargeTopic() throws IOException {
         ShardState state = StateFixture.create().state();
         MetadataMemory memory = new MetadataMemory(List.of(state), new MemoryAccount(Share.METADATA, 2 << 20));
         state.apply(1, wideTopic("theirs"));
@@ -135,7 +136,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void newPartitionsAreChargedWithTheOffsetsOfTheirGroups() {
+    void memoryForNewPartitionsIncludesGroupOffsets() {
         IntStream.range(0, 20).forEach(group -> commit("g" + group, 0, 0, ""));
         fixture.create("unread", 1);
         leave(Share.METADATA, 5000);
@@ -149,7 +150,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void producersLeaveTheLastOfTheShareToTopics() {
+    void nearlyFullBudgetRejectsProducersButAcceptsTopics() {
         leave(Share.METADATA, 20_000);
 
         assertRefused(
@@ -161,7 +162,7 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void groupsThatNeverCommittedAreForgottenWhenTheShareIsNearlyFull() {
+    void groupsWithoutCommitsAreEvictedWhenBudgetIsNearlyFull() {
         Subscription member = broker.consumers().subscribe(request("abandoned"), new RecordingSubscriber(0));
         await().until(() -> broker.knowsGroup("abandoned"));
         member.cancel();

@@ -87,7 +87,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void refusedAppendsAmongPlacedOnesStayRefused() throws IOException {
+    void rejectedLargeAppendIsNotStoredByRecovery() throws IOException {
         PartitionId gone = new PartitionId(1, 7);
         List<CompletableFuture<Appended>> answers = List.of(
                 publish(LARGE), fixture.data().journal().submit(ShardDataFixture.append(gone, LARGE)), publish(LARGE));
@@ -101,7 +101,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void duplicatesAmongPlacedOnesStayDuplicates() throws IOException {
+    void duplicateLargeAppendIsNotStoredByRecovery() throws IOException {
         fixture.data()
                 .journal()
                 .submit(new OpenProducerCommand(9, 1, ShardDataFixture.NOW))
@@ -118,7 +118,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void topicThatWasDeletedAfterwardsIsGoneAfterThePowerCut() throws IOException {
+    void topicDeletionAfterLargeAppendSurvivesPowerCut() throws IOException {
         publish(LARGE).join();
         fixture.data().journal().submit(new DeleteTopicCommand(1)).join();
         try (ShardDataFixture found = afterPowerCut()) {
@@ -127,7 +127,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void damagedPlacedBatchKeepsTheNodeFromStartingAndChangesNothing() throws IOException {
+    void corruptLargeBatchFailsStartupWithoutChangingFiles() throws IOException {
         publish(LARGE).join();
         publish(LARGE).join();
         StateImage checkpoint = store.load();
@@ -154,7 +154,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void checkpointMakesTheReferencesSuperfluous() throws IOException {
+    void largeAppendBeforeCheckpointIsNotReplayed() throws IOException {
         publish(LARGE).join();
         publish(SMALL).join();
         fixture.data().checkpoint();
@@ -166,7 +166,7 @@ class PlacedAppendTest {
     }
 
     @Test
-    void placedBytesCountAsWhatARestartHasToReplay() {
+    void largeAppendCountsTowardsJournalBytesWritten() {
         long before = fixture.data().journal().bytesWritten();
         publish(LARGE).join();
         assertThat(fixture.data().journal().bytesWritten() - before).isGreaterThan(LARGE.length());

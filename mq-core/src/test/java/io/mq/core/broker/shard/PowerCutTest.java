@@ -17,32 +17,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class PowerCutTest {
 
-    /** The test's duration grows with the square of this number. */
+    /** The number of records in a workload. The test's duration grows with the square of this number. */
     private static final int RECORDS = Integer.getInteger("mq.test.records", 500);
 
     private static final long SEED = 20_261_124;
 
     @ParameterizedTest
     @EnumSource(Survival.class)
-    void atEveryOperationLeavesExactlyWhatWasAcknowledged(Survival survival) throws Exception {
+    void acknowledgedDataSurvivesPowerCutAtEveryOperation(Survival survival) throws Exception {
         cutAtEveryOperation(survival, new SimulatedDisk(), SEED, RECORDS);
     }
 
     @Test
-    void atEveryOperationOfAnyWorkloadLeavesExactlyWhatWasAcknowledged() {
+    void acknowledgedDataSurvivesPowerCutInRandomWorkloads() {
         Seeds.forEach(
                 4, random -> cutAtEveryOperation(Survival.SOME, new SimulatedDisk(), random.nextLong(), RECORDS / 5));
     }
 
     @Test
-    void atEveryOperationWithShortWritesLeavesExactlyWhatWasAcknowledged() throws Exception {
+    void acknowledgedDataSurvivesPowerCutWithShortWrites() throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
         disk.writeShort(new Random(SEED));
         cutAtEveryOperation(Survival.SOME, disk, SEED, RECORDS / 2);
     }
 
     @Test
-    void duringRecoveryFromAPowerCutLeavesExactlyWhatWasAcknowledged() throws Exception {
+    void acknowledgedDataSurvivesSecondPowerCutDuringRecovery() throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         Workload workload = new Workload(SEED);

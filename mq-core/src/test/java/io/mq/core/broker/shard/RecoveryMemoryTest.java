@@ -44,14 +44,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests recovery of a queue state that is too large for the heap. The commands are those that version 0.3.0 journaled.
- * That version limited the stored failure reasons of messages only per partition.
+ * Tests the recovery of queue state that is too large for the heap. The tests build that state by nacking many messages
+ * with long failure reasons. Version 0.3.0 could journal such commands, because it limited the stored reasons only per
+ * partition and not in total.
  */
 class RecoveryMemoryTest {
     private static final int GROUPS = 10;
     private static final int MESSAGES = 500;
 
-    /** A heap size that allows 1 MiB of state. */
+    /** With this heap size, recovery accepts at most 1 MiB of queue state. */
     private static final long SMALL_HEAP = 4 << 20;
 
     private static final JournalConfig JOURNAL = new JournalConfig(4 << 20, 1 << 20, 1 << 20, 1 << 20);
@@ -113,7 +114,7 @@ class RecoveryMemoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void stateThatDoesNotFitIsRefusedAndOpensWholeWithTheHeapThatIsNamed(boolean isCheckpointed) throws IOException {
+    void oversizedStateFailsStartupAndLoadsWithRecommendedHeap(boolean isCheckpointed) throws IOException {
         settleAll(SettlementAction.NACK, isCheckpointed);
 
         StartupException refusal = catchThrowableOfType(StartupException.class, () -> open(SMALL_HEAP));
@@ -135,7 +136,7 @@ class RecoveryMemoryTest {
     }
 
     @Test
-    void raftLogStopsBeforeTheStateOutgrowsTheHeap() throws IOException {
+    void applyingRaftEntriesFailsBeforeHeapIsExhausted() throws IOException {
         settleAll(SettlementAction.NACK, true);
         try (ShardData shard = open(Long.MAX_VALUE)) {
             StateMachine guarded = new RecoveryMemory(SMALL_HEAP).guard(shard.state());

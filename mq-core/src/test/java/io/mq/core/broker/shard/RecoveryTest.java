@@ -83,7 +83,7 @@ class RecoveryTest {
     }
 
     @Test
-    void recoveryCanBeRepeatedWithoutAChange() throws IOException {
+    void recoveryIsIdempotent() throws IOException {
         for (int start = 0; start < 5; start++) {
             try (ShardDataFixture fixture = ShardDataFixture.open(disk, store)) {
                 assertThat(ShardDataFixture.payloads(fixture.log(PARTITION))).isEqualTo(messages(MESSAGES));
@@ -92,7 +92,7 @@ class RecoveryTest {
     }
 
     @Test
-    void missingOldestSegmentIsRefused() throws IOException {
+    void missingOldestSegmentIsRejected() throws IOException {
         assertThat(segments()).hasSizeGreaterThan(3);
         Path oldest = segments().get(0);
         disk.delete(oldest);
@@ -102,7 +102,7 @@ class RecoveryTest {
     }
 
     @Test
-    void missingNewestSegmentIsRefused() throws IOException {
+    void missingNewestSegmentIsRejected() throws IOException {
         Path newest = segments().get(segments().size() - 1);
         disk.delete(newest);
         StartupException refusal = refusal(disk, store.load());
@@ -111,26 +111,26 @@ class RecoveryTest {
     }
 
     @Test
-    void olderCheckpointBesideANewerJournalIsRefused() {
+    void rejectsCheckpointOlderThanJournal() {
         StartupException refusal = refusal(disk, earlierCheckpoint);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
     }
 
     @Test
-    void emptyCheckpointBesideAJournalIsRefused() {
+    void rejectsEmptyCheckpointWithExistingJournal() {
         StartupException refusal = refusal(disk, StateImage.EMPTY);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
         assertThat(refusal).hasMessageContaining("journal");
     }
 
     @Test
-    void newerCheckpointBesideAnOlderDiskIsRefused() {
+    void rejectsCheckpointNewerThanDataFiles() {
         StartupException refusal = refusal(earlierDisk, store.load());
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
     }
 
     @Test
-    void copyOfDiskAndCheckpointTogetherIsRecovered() throws IOException {
+    void recoversFromConsistentCopyOfFilesAndCheckpoint() throws IOException {
         try (ShardDataFixture fixture =
                 ShardDataFixture.open(earlierDisk, new InMemoryCheckpointStore(earlierCheckpoint))) {
             assertThat(ShardDataFixture.payloads(fixture.log(PARTITION))).isEqualTo(messages(MESSAGES / 2));
@@ -138,7 +138,7 @@ class RecoveryTest {
     }
 
     @Test
-    void diskTooFullToRecoverIsRefusedAndLosesNothing() throws IOException {
+    void recoveryOnFullDiskFailsWithoutDataLoss() throws IOException {
         try (ShardDataFixture fixture = ShardDataFixture.open(disk, store)) {
             publish(fixture, MESSAGES, MESSAGES + 50);
         }
@@ -154,7 +154,7 @@ class RecoveryTest {
     }
 
     @Test
-    void recoveryTellsWhatItHadToMakeUpFor() throws IOException {
+    void recoveryReportsReplayedCommandsAndBytes() throws IOException {
         try (ShardDataFixture fixture = ShardDataFixture.open(disk, store)) {
             assertThat(fixture.data().recovery().commands()).isZero();
             publish(fixture, MESSAGES, MESSAGES + 7);

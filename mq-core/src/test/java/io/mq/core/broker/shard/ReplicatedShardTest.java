@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs three replicas of a shard on a shared log. Leaders change, and replicas lag, take checkpoints, install the
- * leader's snapshots, lose their disks and lose power at random operations. A producer retries unacknowledged batches.
- * In the end, all replicas must hold each acknowledged message exactly once, in identical bytes.
+ * Runs three replicas of a shard on a simulated Raft log, with random events: leader changes, lagging replicas,
+ * checkpoints, snapshot installations, lost disks and power failures. A producer retries unacknowledged batches. At the
+ * end, all replicas must have identical segments that contain each acknowledged message exactly once.
  */
 @Tag("slow")
 class ReplicatedShardTest {
@@ -127,7 +127,8 @@ class ReplicatedShardTest {
             try (OutgoingSnapshot sent = other.fixture.data().checkpointer().openSnapshot()) {
                 IncomingSnapshot received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
                 if (random.nextBoolean()) {
-                    // The sender keeps running, and must not delete the files that are being fetched.
+                    // Take a checkpoint on the sender and fetch again, to check that a checkpoint does not delete the
+                    // files of an open snapshot.
                     other.fixture.data().checkpoint();
                     received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
                 }
@@ -138,7 +139,10 @@ class ReplicatedShardTest {
             }
         }
 
-        /** A power failure may have torn the files that an earlier attempt fetched. */
+        /**
+         * Installs a snapshot, and fetches it again if it is corrupt. A fetch reuses the files of an earlier attempt,
+         * which a power failure may have left incomplete.
+         */
         private LogPosition installOrFetchAgain(OutgoingSnapshot sent, IncomingSnapshot received, Random random)
                 throws IOException {
             try {
@@ -149,15 +153,15 @@ class ReplicatedShardTest {
             }
         }
 
-        /** Loses its disk, and starts with a new one. */
+        /** Simulates the loss of this replica's disk by restarting the replica on an empty disk. */
         void loseEverything() throws IOException {
             fixture.close();
             start(new Remains(new SimulatedDisk(), StateImage.EMPTY));
         }
 
         /**
-         * Returns the segments that remain after a final checkpoint. Segments of deleted topics may stay on disk until
-         * the next start.
+         * Takes a checkpoint and returns the segment files of all existing topics. Segments of deleted topics are
+         * excluded, because they may stay on disk until the next start.
          */
         Map<Path, ByteBuffer> segments() throws IOException {
             fixture.data().checkpoint();
@@ -181,7 +185,7 @@ class ReplicatedShardTest {
     }
 
     @Test
-    void allReplicasHoldTheSameBytesAndAllThatWasAcknowledged() {
+    void replicasAreIdenticalAndContainAllAcknowledgedData() {
         Seeds.forEach(SEEDS, random -> {
             var unused = run(random);
         });
@@ -189,7 +193,7 @@ class ReplicatedShardTest {
 
     /** A run must be deterministic, or a failure could not be reproduced from its seed. */
     @Test
-    void aSeedDoesTheSameEachTime() {
+    void sameSeedProducesSameRun() {
         Seeds.forEach(5, random -> {
             long seed = random.nextLong();
             assertThat(run(new Random(seed))).isEqualTo(run(new Random(seed)));
@@ -294,7 +298,7 @@ class ReplicatedShardTest {
                 replica.install(leader, random);
             }
             default -> {
-                // The replica lags.
+                // Deliver nothing, so that the replica falls behind.
             }
         }
     }

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Startup deletes only data whose deletion was recorded, even if parts of the data directory are missing or outdated.
+ * Tests startup when the checkpoint or the journal is missing or outdated. Startup must never delete messages unless
+ * their deletion was recorded.
  */
 class ShardConsistencyTest {
 
@@ -79,7 +80,10 @@ class ShardConsistencyTest {
         }
     }
 
-    /** Makes the directory look like one written by 0.3.0, which had no watermarks. */
+    /**
+     * Deletes the watermark files, which startup uses to detect an outdated checkpoint or journal. This simulates a
+     * directory written by version 0.3.0, which had no such files.
+     */
     private void deleteWatermarks() throws IOException {
         for (Path file : disk.list(SHARD)) {
             if (!file.endsWith("topics")) {
@@ -132,7 +136,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void oldCheckpointWithItsJournalCutsNoLogs() throws IOException {
+    void outdatedCheckpointAndJournalFailStartupWithoutTruncatingLogs() throws IOException {
         run(true, ShardDataFixture.append(PARTITION, "new"));
         putBackOldJournal();
 
@@ -140,7 +144,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void oldJournalCutsNoLogsEvenIfNoCheckpointCameSince() throws IOException {
+    void outdatedJournalFailsStartupEvenIfCheckpointIsCurrent() throws IOException {
         run(false, ShardDataFixture.append(PARTITION, "new"));
         putBackOldJournal();
 
@@ -148,7 +152,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void oldCheckpointIsEnoughIfTheJournalHoldsTheRest() throws IOException {
+    void outdatedCheckpointIsAcceptedIfJournalHasAllLaterCommands() throws IOException {
         run(true, ShardDataFixture.append(PARTITION, "new"));
 
         try (ShardDataFixture fixture = openAlone(oldCheckpoint)) {
@@ -175,7 +179,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void directoryThatIsNoTopicsIsLeftAlone() throws IOException {
+    void unrelatedDirectoryAmongTopicsIsNotDeleted() throws IOException {
         Path copy = SHARD.resolve("topics/t-1.copy/0.log");
         disk.createDirectories(copy.getParent());
         disk.replace(copy, new byte[1]);
@@ -194,7 +198,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void replicaKeepsATopicThatItsRaftLogHasYetToBring() throws IOException {
+    void replicaKeepsSegmentsOfTopicNotYetReplayedFromRaftLog() throws IOException {
         run(false, create("u"), ShardDataFixture.append(new PartitionId(2, 0), "new"));
         Map<Path, ByteBuffer> before = segments();
 
@@ -204,7 +208,7 @@ class ShardConsistencyTest {
     }
 
     @Test
-    void shardWithoutTheCatalogRecordsItsDeletions() throws IOException {
+    void nonCatalogShardRecordsTopicDeletions() throws IOException {
         try (ShardDataFixture fixture = ShardDataFixture.ofShard(1)) {
             Topic topic = new Topic(7, "t", 2, TopicConfig.DEFAULTS, 4096, ShardDataFixture.NOW, 2);
             fixture.data().journal().submit(new PutTopicCommand(topic)).join();

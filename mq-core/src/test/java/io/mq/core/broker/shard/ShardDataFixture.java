@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A shard on any disk. Its files are small, so that even a short test rolls segments and recycles journal files. */
+/**
+ * Opens a shard on a real or simulated disk. The shard's files are small, so that even a short test rolls segments and
+ * recycles journal files.
+ */
 public final class ShardDataFixture implements AutoCloseable {
 
     public static final Path ROOT = Path.of("/mq");
@@ -40,13 +43,14 @@ public final class ShardDataFixture implements AutoCloseable {
     public static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     /**
-     * Gives each simulated process different salts, because a recycled journal file must not reuse its previous salt.
+     * Provides a new random seed each time that a shard is opened. With a fixed seed, a recycled journal file could get
+     * the same salt (its random id) as before, and its stale blocks would look valid.
      */
     private static final AtomicLong PROCESSES = new AtomicLong();
 
     /**
-     * With this threshold, a fifth of a {@link Workload}'s appends are written directly to their segments. They reach
-     * the threshold alone or together with others in their group commit.
+     * The size from which appends are written directly to their segment. Several appends in one group commit can reach
+     * this size together. About a fifth of a {@link Workload}'s appends qualify.
      */
     private static final int PLACED_BYTES_MIN = 300;
 

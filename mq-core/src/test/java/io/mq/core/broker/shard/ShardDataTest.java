@@ -26,7 +26,7 @@ class ShardDataTest {
     private static final String MASTER_KEY = "mq.encryption.master-key";
 
     @Test
-    void payloadsAreNotKeptApartWhileTheNodeMayGoBackToAVersionWithoutThem() throws IOException {
+    void separatePayloadFilesRequireTheirFeatureLevel() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         try (ShardDataFixture older = ShardDataFixture.open(disk, new InMemoryCheckpointStore())) {
             older.data().journal().submit(new BarrierCommand()).join();
@@ -47,7 +47,7 @@ class ShardDataTest {
     }
 
     @Test
-    void payloadsAreNotKeptApartWhileEncryptionIsAboutToBegin() throws IOException {
+    void separatePayloadFilesAreDisabledWhileEncryptionIsPending() throws IOException {
         Configuration configuration = Configuration.read(
                 Set.of(MASTER_KEY),
                 key -> Optional.of("0123456789abcdef".repeat(4)).filter(value -> key.equals(MASTER_KEY)));

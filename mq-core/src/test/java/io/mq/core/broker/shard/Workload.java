@@ -43,8 +43,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 
 /**
- * A seeded random mix of all shard operations, with a model of the expected state. The shard must contain all
- * acknowledged commands. It may also contain the first few in-flight commands, but nothing else.
+ * Runs a seeded random mix of all shard operations, and keeps a model of the expected state. After a crash, the shard's
+ * state must reflect all acknowledged commands, optionally followed by a prefix of the commands that were in flight.
  */
 final class Workload {
 
@@ -335,7 +335,7 @@ final class Workload {
     }
 
     /**
-     * Publishes a batch from the idempotent producer, which does not learn the outcome.
+     * Publishes a batch from the idempotent producer, and makes the publish fail with {@code OUTCOME_UNKNOWN}.
      *
      * @param silence makes the outcome of the journal's next command unknown
      */
@@ -385,8 +385,8 @@ final class Workload {
     }
 
     /**
-     * Pauses the journal while submitting the commands. Which commands share a group commit then depends only on the
-     * seed, and not on thread timing.
+     * Submits the collected commands while the journal is paused. The pause makes the journal batch the commands in the
+     * same way in every run, regardless of thread timing.
      */
     private void submitBurst(ShardDataFixture fixture) {
         Journal journal = fixture.data().journal();

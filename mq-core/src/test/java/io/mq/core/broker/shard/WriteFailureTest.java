@@ -64,8 +64,9 @@ class WriteFailureTest {
         }
 
         /**
-         * Returns whether the injected failure must stop the shard. A directory failure need not, because it can be
-         * retried. A failure in a spare journal file matters only once that file is needed.
+         * Returns whether the injected failure must stop the shard, which is the case for a failed write, fsync or
+         * truncation. Spare journal files are exempt, because they are not in use yet. A failed directory operation can
+         * simply be retried.
          */
         boolean mattersForEver() {
             return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare");
@@ -82,7 +83,7 @@ class WriteFailureTest {
     private int healthy;
     private int poisoned;
 
-    /** This test causes hundreds of failures, and each would be logged with its stack trace. */
+    /** Turns logging off, because these tests cause hundreds of failures that would each log a stack trace. */
     @BeforeAll
     static void silenceLog() {
         LOGGER.setLevel(Level.OFF);
@@ -94,7 +95,7 @@ class WriteFailureTest {
     }
 
     @Test
-    void atAnyOperationLosesNothingAcknowledgedAndIsNotTriedAgain() throws Exception {
+    void ioErrorAtAnyOperationLosesNoAcknowledgedDataAndIsNotRetried() throws Exception {
         boolean isBeyond = false;
         for (int n = 1; !isBeyond; n++) {
             FailingOnce hook = new FailingOnce(n);
@@ -115,7 +116,7 @@ class WriteFailureTest {
             if (fixture.data().journal().isHealthy()) {
                 healthy++;
                 assertThat(hook.mattersForEver())
-                        .as("whether it matters: " + hook)
+                        .as("must stop the shard: " + hook)
                         .isFalse();
             } else {
                 poisoned++;
@@ -136,8 +137,8 @@ class WriteFailureTest {
         try {
             workload.run(fixture, RECORDS);
         } catch (ExecutionException | IOException e) {
-            // If the I/O error hit a command submitted just before a checkpoint, the checkpoint reports only that the
-            // journal has failed.
+            // Accept either message. If the I/O error hit a command just before a checkpoint, the exception comes from
+            // the checkpoint, and says only that the journal has failed.
             assertThat(e)
                     .as(hook.toString())
                     .satisfiesAnyOf(
@@ -145,11 +146,11 @@ class WriteFailureTest {
                             later -> assertThat(later).hasStackTraceContaining("the journal has failed"));
         }
         List<Reason> failures = workload.failures();
-        assertThat(failures).as("answers after " + hook).isSubsetOf(Reason.OUTCOME_UNKNOWN, Reason.JOURNAL_FAILED);
+        assertThat(failures).as("errors after " + hook).isSubsetOf(Reason.OUTCOME_UNKNOWN, Reason.JOURNAL_FAILED);
         int firstRefused = failures.indexOf(Reason.JOURNAL_FAILED);
         if (firstRefused >= 0) {
             assertThat(failures.subList(firstRefused, failures.size()))
-                    .as("answers after the first refusal")
+                    .as("errors after the first JOURNAL_FAILED")
                     .containsOnly(Reason.JOURNAL_FAILED);
         }
     }
@@ -166,7 +167,7 @@ class WriteFailureTest {
     }
 
     @Test
-    void duringAStartRefusesItOrDoesNotMatterAndTheNextStartFindsEverything() throws Exception {
+    void ioErrorDuringStartupLosesNoData() throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         Workload workload = new Workload(SEED);
@@ -190,6 +191,6 @@ class WriteFailureTest {
             workload.verify(found.afterPowerCut(Survival.SOME, new Random(n)), foundStore.load(), hook::toString);
             isBeyond = hook.failed == null;
         }
-        assertThat(refusals).as("refused starts").isGreaterThan(5);
+        assertThat(refusals).as("failed startups").isGreaterThan(5);
     }
 }
