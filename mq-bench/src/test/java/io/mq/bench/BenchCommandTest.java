@@ -65,7 +65,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aClusterIsComparedInAnyWorkload() {
+    void clusterComparisonAcceptsOnlyKnownWorkloads() {
         for (String workload : List.of("e2e-500", "consume-1KiB")) {
             assertThatCode(() -> command.parseArgs("peers", "--cluster", "--only", workload))
                     .doesNotThrowAnyException();
@@ -75,7 +75,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aSettingThatKafkaDoesNotHaveIsRefusedBeforeTheRun() {
+    void unknownKafkaSettingIsRejectedBeforeTheRun() {
         assertThat(command.execute("peers", "--kafka-producer", "lingr.ms=5")).isEqualTo(BAD_OPTION);
         assertThat(errors.toString()).contains("--kafka-producer: Kafka's producer has no setting 'lingr.ms'");
     }
@@ -96,7 +96,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void anyOtherKeepsItsStackTrace() {
+    void unexpectedFailureKeepsItsStackTrace() {
         for (Exception failure : new Exception[] {new NoSuchFileException("x"), new IllegalStateException("a bug")}) {
             assertThatThrownBy(() -> new FailureReport().handleExecutionException(failure, command, null))
                     .isSameAs(failure);

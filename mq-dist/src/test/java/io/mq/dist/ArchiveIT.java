@@ -57,7 +57,7 @@ class ArchiveIT {
     }
 
     @Test
-    void messagesGoInAndComeOutWithoutALocale() throws IOException {
+    void publishesAndConsumesUtf8WithoutALocale() throws IOException {
         shell.run("mq topic create orders; mq publish orders 'Grüße *'; echo second | mq publish orders");
 
         assertThat(shell.run("mq consume orders --from earliest --count 2")).isEqualTo("Grüße *\nsecond\n");
@@ -65,7 +65,7 @@ class ArchiveIT {
     }
 
     @Test
-    void benchAndChaosComeWithIt() throws IOException {
+    void archiveIncludesBenchAndChaosCommands() throws IOException {
         assertThat(shell.run("mq bench produce --server $GRPC --rate 100 --seconds 1 --warm-up 0"))
                 .contains("produce");
         assertThat(shell.run("mq chaos --help")).contains("--rounds");
@@ -74,7 +74,8 @@ class ArchiveIT {
 
     @Test
     void secondCommandUsesTheClassArchive() throws IOException {
-        // Java 17 omits jars from the CDS archive if their path contains a space.
+        // Copy the installation to a path without a space. Java 17 omits a jar from the class data sharing (CDS)
+        // archive if its path contains a space.
         shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
         await().atMost(Shell.TIMEOUT)
                 .until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
@@ -84,10 +85,10 @@ class ArchiveIT {
     }
 
     @Test
-    void mavenProjectRunsWithTheClientFromItsRepository() throws IOException {
+    void mavenProjectRunsWithThePackagedClientRepository() throws IOException {
         shell.export("SHOP", Path.of("src/test/resources/shop").toAbsolutePath());
-        // The sample project resolves a few libraries to other versions than mq's build does. This local repository
-        // keeps them, so that they are downloaded only once.
+        // The sample project needs other versions of a few libraries than mq's build does. Keep its local Maven
+        // repository in target/m2, so that later test runs need not download them again.
         shell.export("M2", Path.of("target/m2").toAbsolutePath());
         shell.export("MVN", System.getProperty("dist.maven"));
         shell.export("DOWNLOADS", Path.of(System.getProperty("dist.downloads")).toUri());
@@ -143,7 +144,7 @@ class ArchiveIT {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void checksumsAreThoseOfThePackages() throws IOException {
+    void checksumsMatchThePackages() throws IOException {
         assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS")).contains(".tar.gz: OK", ".zip: OK");
     }
 }

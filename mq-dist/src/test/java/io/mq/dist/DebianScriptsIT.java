@@ -25,7 +25,7 @@ class DebianScriptsIT {
     }
 
     @Test
-    void installingMakesTheUserAndItsDirectoryBeforeItStartsTheService() throws IOException {
+    void installCreatesUserAndDirectoryBeforeStartingService() throws IOException {
         assertThat(debian.script("postinst configure"))
                 .containsSubsequence(
                         "adduser --system", "chown mq:mq", " enable mq.service", "daemon-reload", "restart mq.service");
@@ -41,7 +41,7 @@ class DebianScriptsIT {
     }
 
     @Test
-    void upgradeKeepsWhatTheAdministratorHasDecided() throws IOException {
+    void upgradeKeepsExistingUserOwnershipAndDisabledService() throws IOException {
         shell.define("getent", "exit 0");
         shell.define("dpkg-statoverride", "exit 0");
         shell.define("deb-systemd-helper", "echo \"$@\" >&3; [ \"$2\" != was-enabled ]");
@@ -51,7 +51,7 @@ class DebianScriptsIT {
     }
 
     @Test
-    void removingStopsTheServiceAndNotEvenPurgingDeletesMessages() throws IOException {
+    void removeStopsServiceAndPurgeKeepsData() throws IOException {
         Path data = Files.createDirectories(root.resolve("var/lib/mq/data"));
 
         assertThat(debian.script("prerm remove")).contains("stop mq.service");

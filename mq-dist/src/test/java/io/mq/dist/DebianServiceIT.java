@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Debian service. It runs as a secured cluster node, because that setup exposes the most metrics. */
+/**
+ * Tests the service of the Debian package. The service runs as a secured cluster node, because the test checks the
+ * monitoring queries, and such a node exposes the most metrics.
+ */
 class DebianServiceIT {
     /** A leader reports this metric for each follower. The test adds it because its node has no followers. */
     private static final String OF_FOLLOWERS = "mq_shard_lag_entries{node=\"n2\",shard=\"0\"} 0\n";
@@ -58,7 +61,7 @@ class DebianServiceIT {
     }
 
     @Test
-    void filesAreWhereDebianLooksForThem() throws IOException {
+    void packageFollowsDebianFileLayout() throws IOException {
         assertThat(shell.run("cd root; find etc -type f | sed 's,^,/,' | sort"))
                 .isEqualTo(shell.run("cat DEBIAN/conffiles"));
         assertThat(shell.run("cd root; md5sum -c ../DEBIAN/md5sums"))

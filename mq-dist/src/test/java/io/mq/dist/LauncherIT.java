@@ -51,7 +51,7 @@ class LauncherIT {
             publish t '' '*',        /mq-cli.jar|publish|t||*|
             'server x',              /mq-cli.jar|server x|
             """)
-    void checkoutAndPackageHandTheSameWordsToTheSameProgram(String words, String call) throws IOException {
+    void checkoutAndPackageLaunchersPassSameArgumentsToSameJar(String words, String call) throws IOException {
         assertThat(shell.run("./mq " + words)).endsWith(call);
         assertThat(shell.run("usr/bin/mq " + words)).endsWith(call);
     }
@@ -65,7 +65,7 @@ class LauncherIT {
             2, '',                       #-XX:+UseZGC, -XX:+UseSerialGC|
             8, -XX:MaxRAMPercentage=7.5, '',           -XX:MaxRAMPercentage=7.5|-XX:+UseParallelGC|-XX:GCTimeRatio=19|
             """)
-    void collectorFollowsTheCoresAndExplicitOptionsWin(int cores, String environment, String file, String added)
+    void gcIsChosenByCoreCountUnlessSetExplicitly(int cores, String environment, String file, String added)
             throws IOException {
         shell.define("nproc", "echo " + cores);
         shell.export("JAVA_TOOL_OPTIONS", environment);
@@ -83,7 +83,7 @@ class LauncherIT {
     }
 
     @Test
-    void buildOfTheCommandLineDoesNotPassForOneOfTheServer() throws IOException {
+    void cliBuildDoesNotMarkServerAsUpToDate() throws IOException {
         shell.run("""
                 mkdir -p mq-server/target
                 touch -t 202001010000 mq-server/target/mq-server.jar
@@ -95,7 +95,10 @@ class LauncherIT {
         assertThat(shell.attempt("./mq server").errors()).isEmpty();
     }
 
-    /** The Maven stub records each call and reports three passed tests, unless its arguments contain {@code $FAIL}. */
+    /**
+     * Installs the stubs that {@code ./mq test} and {@code ./mq verify} need. The Maven stub records each call. It
+     * fails if its arguments contain the value of {@code $FAIL}, and otherwise reports three passed tests.
+     */
     private void prepareTestRun() throws IOException {
         shell.define("id", "echo 0");
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
@@ -117,7 +120,7 @@ class LauncherIT {
     }
 
     @Test
-    void verifyInstallsTheBrowserWhereItIsMissingAndRunsBothTiers() throws IOException {
+    void verifyInstallsMissingBrowserAndRunsFastAndSlowTests() throws IOException {
         prepareTestRun();
 
         assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).contains("Passed: 9 tests, 0 skipped");
@@ -140,7 +143,7 @@ class LauncherIT {
     }
 
     @Test
-    void slowTierBuildsOnlyWhereSourcesHaveChanged() throws IOException {
+    void slowTierRebuildsOnlyIfBuildIsOutdated() throws IOException {
         prepareTestRun();
         shell.run("touch -t 202001010000 mq-dist/src mq-dist/src/*");
 
@@ -156,7 +159,7 @@ class LauncherIT {
     @ParameterizedTest
     @CsvSource({"-Pfast, FooTest.claim", "-Pslow test, FooTest.claim", "-DskipUnitTests, FooTest.claim", "lint, SC2086"
     })
-    void failureOfAnyStepFailsTheRunAndIsRepeated(String step, String failure) throws IOException {
+    void failedStepFailsTheRunAndPrintsItsError(String step, String failure) throws IOException {
         prepareTestRun();
         shell.export("FAIL", step);
 
@@ -168,7 +171,7 @@ class LauncherIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"1.8.0_402", "11.0.22", "16"})
-    void javaThatIsTooOldIsNamed(String version) throws IOException {
+    void rejectsOutdatedJavaVersion(String version) throws IOException {
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
 
         assertThat(shell.runExpectingFailure("usr/bin/mq status")).contains("bin/java is too old", "JAVA_HOME");
@@ -176,7 +179,7 @@ class LauncherIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void serviceHasItsDataInVarLibUnlessItsSettingsSayOtherwise(String encoding) throws IOException {
+    void serviceDataDirectoryDefaultsToVarLib(String encoding) throws IOException {
         assertThat(shell.run("usr/bin/mq server")).contains("/var/lib/mq/data|");
 
         Files.writeString(

@@ -8,22 +8,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The series that a node exposes.
+ * The Prometheus time series that a node exposes.
  *
- * @param text in Prometheus' format
+ * @param text the node's metrics page, in the Prometheus text format
  */
 record Metrics(String text) {
     private static final Set<String> ADDED_BY_PROMETHEUS = Set.of("job", "instance");
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:mq|jvm|process)_\\w+)(\\{[^}]*}|)");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
 
-    /** Matches labels in {@code by (a, b)}, {@code label_values(…, a)}, a legend's braces and {@code $labels.a}. */
+    /**
+     * Matches the places outside selectors that refer to a label. For a label {@code a}, these are {@code by (a)},
+     * {@code on (a)}, {@code label_values(…, a)}, {@code {{a}}} and {@code $labels.a}.
+     */
     private static final Pattern LABELS =
             Pattern.compile("(?:\\b(?:by|on) \\(|^label_values\\(.*, |\\{\\{|\\$labels\\.)(\\w+(?:, \\w+)*)");
 
     /**
-     * Returns what the query uses but the node does not expose: selectors that match no series, and labels that none of
-     * the selected series has.
+     * Checks a query against the node's metrics. Returns each selector that matches no series, and each label that the
+     * query uses but its series lack.
      */
     List<String> missingFor(Query query) {
         List<String> missing = new ArrayList<>();
@@ -49,7 +52,10 @@ record Metrics(String text) {
     }
 
     /**
-     * @param values the label values that must all occur, separated by pipes; a dashboard variable matches any value
+     * Returns whether the series have the label with all of the given values.
+     *
+     * @param values the values, such as {@code dead|parked}. A dashboard variable, such as {@code $group}, matches any
+     *     value.
      */
     private static boolean has(List<String> series, String label, String values) {
         Set<String> found = series.stream()

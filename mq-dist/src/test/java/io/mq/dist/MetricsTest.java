@@ -17,7 +17,7 @@ class MetricsTest {
             mq_queues{job="a",state="dead"};    {{topic}};           topic
             mq_queues > 0;                      {{ $labels.topic }}; topic
             """)
-    void whatNoSeriesHasIsNamed(String expression, String texts, String missing) {
+    void reportsMissingMetricsAndLabels(String expression, String texts, String missing) {
         assertThat(new Metrics("mq_queues{state=\"dead\"} 1").missingFor(new Query(expression, texts)))
                 .containsExactly(missing);
     }

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The shell of a user who has Java, an empty home, no locale, and the packages in {@code $DIST}. */
+/**
+ * Runs shell commands as a new user would: with Java installed, an empty home directory and no locale. The built
+ * packages are in {@code $DIST}.
+ */
 final class Shell {
     static final String VERSION = System.getProperty("dist.version");
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster under load loses its leader in several ways. {@code ./mq chaos --nodes 3} runs more rounds and faults. */
+/**
+ * Kills, pauses and disconnects nodes of a cluster under load, and checks that no data is lost.
+ * {@code ./mq chaos --nodes 3} runs more rounds and faults.
+ */
 class ChaosClusterIT {
 
     private static final int NODES = 3;
@@ -27,7 +30,7 @@ class ChaosClusterIT {
     }
 
     @Test
-    void nothingAcknowledgedIsLostReorderedOrDifferentOnTheNodes(@TempDir Path directory) throws Exception {
+    void faultsCauseNoLossReorderingOrReplicaDivergence(@TempDir Path directory) throws Exception {
         Network network = network();
         List<FaultKind> faults = Stream.of(FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.CUT)
                 .filter(kind -> kind.isPossible(network))

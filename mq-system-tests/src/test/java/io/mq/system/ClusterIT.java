@@ -62,7 +62,10 @@ class ClusterIT extends ConsumersContract {
         return read;
     }
 
-    /** Retries the drain, because a cluster refuses requests during an election. */
+    /**
+     * Drains and resumes a node with the CLI. The drain is retried, because a cluster refuses requests during an
+     * election.
+     */
     private static void drainAndResumeByCommand(TestShell mq, String nodeId) {
         await().atMost(SOON)
                 .untilAsserted(() -> mq.run("cluster drain " + nodeId).ok());
@@ -80,7 +83,7 @@ class ClusterIT extends ConsumersContract {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void clusterHasWhatTheSingleNodeHadAndTheLossOfANodeLosesNothing(@TempDir Path home) throws IOException {
+    void clusterKeepsSingleNodeDataAndSurvivesNodeLoss(@TempDir Path home) throws IOException {
         List<String> acknowledged = new ArrayList<>(List.of("before"));
         TestClient follower = servers.client(1);
         for (int i = 0; i < 20; i++) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three local servers that are configured as a cluster. The test launches each of them. */
+/** The configuration and processes of a local three-node cluster. No node runs until the test launches it. */
 final class ClusterServers implements AutoCloseable {
 
     /**
@@ -24,7 +24,7 @@ final class ClusterServers implements AutoCloseable {
 
     static final int SIZE = 3;
 
-    /** With the default timeout, a loaded machine causes spurious elections. */
+    /** A longer election timeout than the default, which would cause spurious elections on a loaded machine. */
     private static final String ELECTION_TIMEOUT = "2s";
 
     private final List<ServerOptions> options = new ArrayList<>();
@@ -39,7 +39,7 @@ final class ClusterServers implements AutoCloseable {
         String seeds =
                 String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
         for (int i = 0; i < SIZE; i++) {
-            // A node keeps its addresses across restarts.
+            // Choose fixed ports instead of port 0, so that a node keeps its addresses across restarts.
             List<String> own = List.of(
                     "--addr", "127.0.0.1:" + Ports.free(),
                     "--http-addr", "127.0.0.1:" + Ports.free(),

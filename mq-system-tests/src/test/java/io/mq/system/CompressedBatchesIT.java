@@ -55,7 +55,7 @@ class CompressedBatchesIT {
     }
 
     @Test
-    void batchesOfTheJavaClientAreTakenWithEveryCodec() {
+    void javaClientBatchesPassValidationWithEveryCodec() {
         client.admin().createTopic(TOPIC, 1, VALIDATED).join();
         List<String> sent = new ArrayList<>();
         for (Compression codec : Compression.values()) {

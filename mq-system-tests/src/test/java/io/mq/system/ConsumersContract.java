@@ -189,7 +189,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void subscriberGetsEachPartitionInOrderAndIsDescribed(int node) throws Exception {
+    void subscriberReceivesInOrderAndAppearsInGroupDescription(int node) throws Exception {
         publishToEach(node + 1, 1);
         try (var member = subscribe(node, "a")) {
             publishToEach(node + 1, 2);
@@ -207,7 +207,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void nextMemberGetsWhatIsNotCommittedAsASecondAttempt(int node) {
+    void uncommittedMessageIsRedeliveredToNextMember(int node) {
         publish(node, 0);
         publish(node, 0);
         try (var first = subscribe(node, "a")) {
@@ -223,7 +223,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void duplicateConsumerIdOrTopicDeletionEndsAMember(int node) {
+    void duplicateConsumerIdOrTopicDeletionAbortsSubscription(int node) {
         publish(node, 0);
         var first = subscribe(node, "a");
         first.atLeast(1);
@@ -241,7 +241,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void seekSendsAgainAndIsNotUndoneByALateCommit(int node) {
+    void seekRedeliversAndIsNotUndoneByALateCommit(int node) {
         publish(node, 0);
         try (var member = subscribe(node, "a")) {
             member.atLeast(1);
@@ -259,7 +259,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void readerWithoutAGroupGetsItsPartitionOrThoseThatAreAdded(int node) {
+    void grouplessConsumerReadsOnePartitionOrAllIncludingNewOnes(int node) {
         publishToEach(node, 1);
         try (var one = RecordingCall.subscribe(servers.client(node), alone().setPartition(4));
                 var all = RecordingCall.consume(
@@ -306,7 +306,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void commitRightBeforeAReleaseCountsAndOneAfterItDoesNot(int node) {
+    void commitIsAcceptedBeforePartitionReleaseAndFencedAfterIt(int node) {
         publishToEach(node, 1);
         try (var first = consume(node)) {
             first.send(credit(100));
@@ -339,7 +339,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void whatOneNodeHasAcknowledgedIsFetchedAtAnother(int node) throws Exception {
+    void acknowledgedMessageIsReadableAtAnotherNode(int node) throws Exception {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             publish(node + 1, partition);
 
@@ -368,7 +368,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void javaConsumersHandOverWhatTheyHaveProcessedAndSeek(int node) {
+    void javaConsumersRebalanceWithoutRedeliveryAndCanSeek(int node) {
         publishToEach(node, 1);
         ConsumerConfig config = ConsumerConfig.group(name, name).build();
         try (MqClient client = servers.javaClient(node);
@@ -395,7 +395,7 @@ abstract class ConsumersContract {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void javaConsumerWithLittleCreditGetsAllOfAPartitionThatItHadPaused(int node) {
+    void javaConsumerWithLowCreditMissesNothingAfterPauseAndResume(int node) {
         String other = name + "-other";
         servers.client(node + 1).createTopic(other, 1);
         try (MqClient client = servers.javaClient(node);

@@ -42,7 +42,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     }
 
     @Test
-    void javaConsumerIsSentEachPartitionByItsLeader() {
+    void javaConsumerReadsEachPartitionFromItsLeader() {
         publishToEach(0, 1);
         try (MqClient client = servers.javaClient(LEADS_NOTHING);
                 Consumer consumer =
@@ -57,7 +57,10 @@ class ConsumersOfSixShardsIT extends QueuesContract {
         }
     }
 
-    /** Returns one group name for each shard, chosen so that the shard's leader is the group coordinator. */
+    /**
+     * Returns one group name for each shard. A group's name determines which shard's leader coordinates the group, so
+     * these groups cover all coordinators.
+     */
     private static List<String> groups(String prefix) {
         return IntStream.range(0, SHARDS)
                 .mapToObj(shard -> IntStream.iterate(0, i -> i + 1)
@@ -69,12 +72,12 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     }
 
     /**
-     * The consumers never commit. If the node failure caused a partition to be reassigned, the test would therefore see
-     * that partition's messages again.
+     * The consumers do not commit before the node is killed. If the kill caused a partition to be reassigned, its
+     * messages would be delivered again and the test would fail.
      */
     @Test
     @Order(Integer.MAX_VALUE)
-    void lossOfANodeEndsNoOtherNodesStreamAndHasNothingSentAgain() {
+    void streamsAtOtherNodesSurviveNodeLossWithoutRedelivery() {
         List<RecordingCall<SubscribeRequest, Message>> subscribers = groups("plain").stream()
                 .map(group -> RecordingCall.subscribe(
                         servers.client(LEADS_NOTHING),

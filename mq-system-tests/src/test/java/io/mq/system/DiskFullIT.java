@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fills a real file system. The tests need root to mount it. */
+/** Tests a node whose disk fills up. The tests mount a small file system, so they run only as root. */
 class DiskFullIT {
 
     private static final int DISK_FULL = 8;
@@ -77,7 +77,7 @@ class DiskFullIT {
     }
 
     @Test
-    void producersAreStoppedInTimeConsumersGoOnAndRetentionMakesRoomAgain() throws Exception {
+    void lowDiskSpaceBlocksOnlyPublishingUntilRetentionFreesSpace() throws Exception {
         try (ServerProcess server = ServerProcess.start(options("40MiB"));
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
@@ -85,8 +85,8 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
-            // The node refuses a fast producer before free space falls to the threshold, and later checkpoints free
-            // more space by releasing journal files. So keep filling the disk until free space stays low.
+            // The refusal does not mean that the disk stays full. The node refuses a fast producer before free space
+            // reaches the threshold, and checkpoints then free journal files. So add filler until free space stays low.
             await().atMost(RecordingCall.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
@@ -102,7 +102,7 @@ class DiskFullIT {
             workers.work(Math.toIntExact(stored - 1), Action.ACK);
             workers.assertDrained(stored, 0);
             assertThat(publishUntilRefused(client))
-                    .as("the disk was full all the while")
+                    .as("messages accepted while the disk is still full")
                     .isZero();
 
             client.calls()
@@ -125,7 +125,7 @@ class DiskFullIT {
     }
 
     @Test
-    void aDiskThatIsFullToTheLastByteLosesNothingAcknowledged() throws Exception {
+    void completelyFullDiskLosesNoAcknowledgedMessage() throws Exception {
         Path ballast = disk.resolve("ballast");
         Files.write(ballast, new byte[60 << 20]);
         long stored;
@@ -155,7 +155,8 @@ class DiskFullIT {
                         .contains(DISK_FULL);
                 return;
             }
-            // This is long enough for several checkpoints and retention runs on the full disk.
+            // The node has started. Let it run on the full disk for several checkpoints and retention runs, and check
+            // that it does not fail for any other reason.
             assertThat(full.awaitExit(Duration.ofSeconds(3)).orElse(0)).isIn(0, DISK_FULL);
         }
     }

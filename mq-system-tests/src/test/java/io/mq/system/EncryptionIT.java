@@ -43,7 +43,10 @@ class EncryptionIT {
     private static final String SPARE_KEY = "6b".repeat(32);
     private static final int BAD_CONFIGURATION = 2;
 
-    /** A message of this size is fsynced to its segment before it is journaled. */
+    /**
+     * A message of this size takes the write path for large batches: it is written directly to its segment, and the
+     * journal stores only a reference.
+     */
     private static final int LARGE_BYTES = 300_000;
 
     @TempDir
@@ -89,7 +92,8 @@ class EncryptionIT {
     }
 
     /**
-     * Stores the marker text in two scheduled messages. One is dead-lettered and edited, and the other is not due yet.
+     * Publishes two scheduled messages that contain {@code MARKER}, to cover the side logs. One message becomes due,
+     * and is then dead-lettered and edited. The other stays scheduled.
      */
     private static void leaveJobs(TestClient client) {
         client.createTopic("jobs", 1);
@@ -142,7 +146,7 @@ class EncryptionIT {
     }
 
     @Test
-    void killedNodeLeavesNothingToReadWithoutTheKeyAndReportsAFlippedBit() throws Exception {
+    void killedNodeLeavesNoPlaintextAndDetectsCorruption() throws Exception {
         ServerOptions plain = ServerOptions.in(directory.resolve("node"));
         ServerOptions options = plain.with(KEY_FILE, keyFile.toString());
         List<String> published = new ArrayList<>();
@@ -203,12 +207,14 @@ class EncryptionIT {
     }
 
     /**
-     * Enables encryption with a rolling restart. One node then loses its disk and fetches a snapshot. All nodes first
-     * start without the master key. In a new cluster, a node that started with the key would not become ready until all
-     * other nodes had the key too.
+     * Starts a cluster without a master key, and enables encryption with a rolling restart. One node then loses its
+     * disk and fetches a snapshot.
+     *
+     * <p>No node has the key at first, because in a new cluster such a node would not become ready until all other
+     * nodes had the key too.
      */
     @Test
-    void clusterThatWasRestartedNodeByNodeStoresNothingReadable() throws Exception {
+    void enablingEncryptionByRollingRestartLeavesNoPlaintext() throws Exception {
         try (ClusterServers servers = new ClusterServers(directory, "--cluster-shards", "2")) {
             List<ServerProcess> running = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
@@ -227,8 +233,8 @@ class EncryptionIT {
             for (int i = 0; i < ClusterServers.SIZE; i++) {
                 running.get(i).terminate();
                 assertThat(running.get(i).awaitExit(SOON)).isPresent();
-                // Publish one large and one small message. Encryption cannot begin while a node is down, so both are
-                // stored as plaintext in the Raft log's current files.
+                // Publish one large and one small message. Encryption cannot begin while a node is down, so both reach
+                // the Raft log as plaintext. The test later checks that this plaintext is removed.
                 try (TestClient client = new TestClient(
                         running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
                     published.add(publish(client, 109 + 10 * i));
@@ -295,7 +301,8 @@ class EncryptionIT {
         assertThat(run.output())
                 .contains("'doomed' is deleted", "(line 1 of the key file)")
                 .doesNotContain("line 2", "still need");
-        // Remove the previous master key from the file, to prove that the next node starts without that key.
+        // Leave only the spare key in the key file. The node that is restarted next then proves that the previous
+        // master key is no longer needed.
         Files.writeString(keyFile, SPARE_KEY);
     }
 

@@ -67,8 +67,8 @@ final class GrpcAccessMatrix {
     }
 
     /**
-     * Asserts the status of every RPC for each kind of caller. The arguments are values of the authorization header.
-     * {@code stranger} belongs to a valid user without any permission.
+     * Asserts the status of every RPC for each kind of caller. The arguments are values of the authorization header:
+     * invalid credentials, those of a user without any permission, and those of an administrator.
      */
     void assertAnswers(List<String> invalid, String stranger, String admin) throws Exception {
         for (MethodDescriptor<?, ?> method : methods()) {
@@ -80,10 +80,10 @@ final class GrpcAccessMatrix {
                         .isEqualTo(Code.UNAUTHENTICATED);
             }
             assertThat(call(method, stranger))
-                    .as("%s without the right", name)
+                    .as("%s without permission", name)
                     .isEqualTo(FOR_EVERY_USER.contains(name) ? Code.OK : Code.PERMISSION_DENIED);
             assertThat(call(method, admin))
-                    .as("%s with the right", name)
+                    .as("%s with permission", name)
                     .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
         }
     }
@@ -136,7 +136,10 @@ final class GrpcAccessMatrix {
         return (Q) request;
     }
 
-    /** Returns OK at the call's first response, or the final status if there is no response. */
+    /**
+     * Makes a call, and returns OK as soon as a response arrives. If the call ends without a response, returns its
+     * status code.
+     */
     private <Q, A> Code call(MethodDescriptor<Q, A> method, String authorization) throws Exception {
         Metadata headers = new Metadata();
         if (authorization != null) {

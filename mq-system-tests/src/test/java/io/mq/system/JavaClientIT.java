@@ -71,7 +71,7 @@ class JavaClientIT {
     }
 
     @Test
-    void pausedServerIsWaitedFor() throws Exception {
+    void producerWaitsForSuspendedServer() throws Exception {
         try (Producer producer = client.producer(topic)) {
             assertStoredInOrder(send(producer, 0, 10), 0);
             server.pause();
@@ -88,7 +88,7 @@ class JavaClientIT {
     }
 
     @Test
-    void compressedKeyedMessagesWithHeadersArriveAsTheyWere() {
+    void compressedMessagesKeepKeysAndHeaders() {
         client.admin().createTopic(wide, 4).join();
         for (Compression compression : Compression.values()) {
             try (Producer producer = client.producer(
@@ -107,7 +107,7 @@ class JavaClientIT {
             assertThat(messages)
                     .extracting(message -> message.header("codec").orElseThrow())
                     .containsOnly("NONE", "LZ4", "ZSTD");
-            // Equal keys share a partition.
+            // Each of the seven keys must appear in only one partition.
             assertThat(messages.stream()
                             .map(message -> message.partition() + " "
                                     + text(message.key().orElseThrow()))
@@ -121,7 +121,7 @@ class JavaClientIT {
     }
 
     @Test
-    void membersOfAGroupShareThePartitionsAndHandThemOverWithoutALoss() throws Exception {
+    void groupMembersRebalanceWithoutLosingMessages() throws Exception {
         client.admin().createTopic(wide, 4).join();
         try (Producer producer = client.producer(wide);
                 Consumer first =
@@ -154,7 +154,7 @@ class JavaClientIT {
     }
 
     @Test
-    void seekSendsTheGroupBack() {
+    void seekReplaysFromEarlierOffset() {
         try (Producer producer = client.producer(topic);
                 Consumer consumer = client.consumer(
                         ConsumerConfig.group(group, topic).manualCommit().build())) {
@@ -169,7 +169,7 @@ class JavaClientIT {
     }
 
     @Test
-    void messageThatTheServerRefusesTakesNoOtherWithIt() {
+    void rejectedMessageDoesNotFailOtherMessages() {
         int bytesMax = 10_000;
         client.admin()
                 .createTopic(
@@ -191,7 +191,7 @@ class JavaClientIT {
     }
 
     @Test
-    void errorsOfTheServerReachTheApplicationWithTheirReasons() {
+    void serverErrorsAreThrownWithTheirReason() {
         assertThatThrownBy(() -> client.producer("nope"))
                 .isInstanceOfSatisfying(
                         MqException.class, e -> assertThat(e.reason()).isEqualTo("TOPIC_NOT_FOUND"));

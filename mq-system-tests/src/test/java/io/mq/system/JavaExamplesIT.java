@@ -72,7 +72,7 @@ class JavaExamplesIT {
     Path directory;
 
     @Test
-    void examplesDoWhatThePageSays() throws Exception {
+    void examplesCompileAndBehaveAsDocumented() throws Exception {
         BLOCK.matcher(Files.readString(PAGE)).results().forEach(block -> blocks.add(block.group(1)));
         port = URI.create("//" + SharedServer.running().grpcAddress()).getPort();
 

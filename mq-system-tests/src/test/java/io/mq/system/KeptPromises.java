@@ -19,8 +19,8 @@ final class KeptPromises {
     }
 
     /**
-     * Asserts that the current behavior includes everything that was recorded for the release. Each key of
-     * {@code found} names a recorded file, and the value must contain all lines of that file.
+     * Asserts that the current behavior includes everything that was recorded for the release. {@code found} maps the
+     * name of a recorded file, such as {@code rest.txt}, to the current version's behavior.
      */
     static void assertKept(String release, Map<String, Promises> found) throws IOException {
         List<String> broken = new ArrayList<>();

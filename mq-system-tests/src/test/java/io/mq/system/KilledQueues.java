@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Queues that are busy when the first node is killed. Each queue has partitions in all shards, so the killed node leads
- * some partitions of each queue.
+ * A test fixture that puts several queues into different states, and then kills and restarts the first node. Each queue
+ * has partitions in all shards, so the kill affects every queue.
  */
 final class KilledQueues {
 
@@ -35,14 +35,17 @@ final class KilledQueues {
     private static final int BATCH_MESSAGES = 5000;
     private static final int DELAYED_BATCH_MESSAGES = 20_000;
 
-    /** The number of dead letters per partition. Redriving them takes ten seconds. */
+    /**
+     * The number of dead letters per partition. Redriving them takes ten seconds, so the redrive is still running when
+     * the node is killed.
+     */
     private static final int DEAD = 20;
 
     private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
 
     /**
-     * Whether the queues have the full number of messages. Only then is the heap measured, because a few megabytes of
-     * noise would hide the memory use of fewer messages.
+     * Whether the test uses five million delayed messages instead of a reduced number. The heap is measured only in
+     * that case, because the measurement varies by a few megabytes, which would hide the cost of fewer messages.
      */
     final boolean isFullSize;
 

@@ -167,7 +167,7 @@ class OpenApiIT {
     }
 
     @Test
-    void everyOperationTakesAndAnswersWhatTheDocumentSays() throws Exception {
+    void everyOperationConformsToTheOpenApiDocument() throws Exception {
         String t = "/api/v1/topics/t";
         call(
                 201,
@@ -250,7 +250,7 @@ class OpenApiIT {
     }
 
     @Test
-    void aClientThatWasGeneratedFromTheDocumentWorks() throws Exception {
+    void generatedOpenApiClientWorks() throws Exception {
         ApiClient client = new ApiClient();
         client.updateBaseUri(server.httpUrl());
         TopicsApi topics = new TopicsApi(client);

@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the guarantees of queue groups. The first ten tests are cases that other brokers have got wrong. Calls go to
- * each node in turn. This class extends the log group tests only to share their servers.
+ * each node in turn. This class extends {@code ConsumersContract} only so that both sets of tests run on the same
+ * servers.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class QueuesContract extends ConsumersContract {
@@ -66,7 +67,7 @@ abstract class QueuesContract extends ConsumersContract {
             isKillTried = true;
             killed = KilledQueues.of(servers);
         }
-        assertThat(killed).as("the shared kill has failed in an earlier test").isNotNull();
+        assertThat(killed).as("the node kill failed in an earlier test").isNotNull();
         return killed;
     }
 
@@ -78,7 +79,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     private Map<String, String> headersOfOnlyDeadLetter() {
-        // A dead letter is written a moment after its message counts as dead.
+        // Poll, because the server writes the dead letter shortly after it marks the message as dead.
         List<Message> deadLetters =
                 soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
         assertThat(deadLetters).hasSize(1);
@@ -86,7 +87,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void thirdComesAtOnceWhenTheTwoInFlightAreNackedForAnHour() {
+    void nackWithLongDelayFreesPrefetchSlotImmediately() {
         queue.publish(0, batch(3));
         try (var worker = queue.consume(2)) {
             List<Message> two = leased(worker, 2);
@@ -103,7 +104,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void afterTheLastAttemptTheBacklogIsEmptyAndOneIsDeadWithAReason() {
+    void messageIsDeadLetteredWithReasonAfterLastAttempt() {
         allowAttempts(3);
         queue.publish(keyed("a").putHeaders("colour", "green"));
         for (int attempt = 1; attempt <= 3; attempt++) {
@@ -123,7 +124,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void nextMessageOfADeadLettersKeyComesWithinASecond() {
+    void deadLetteringUnblocksTheKeyWithinASecond() {
         allowAttempts(1);
         queue.publish(keyed("a"));
         queue.publish(keyed("a"));
@@ -136,7 +137,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void otherKeysFlowWhileOneKeepsFailingAndConsumersRestart() {
+    void failingKeyDoesNotBlockOtherKeysAcrossConsumerRestarts() {
         allowAttempts(100);
         queue.publish(keyed("failing"));
         queue.publish(keyed("failing"));
@@ -162,7 +163,7 @@ abstract class QueuesContract extends ConsumersContract {
 
     @Test
     @Order(AFTER_THE_KILL)
-    void nothingAcknowledgedReturnsFromThousandsOfGapsWhenTheLeaderIsKilled() throws IOException {
+    void thousandsOfNonContiguousAcksSurviveLeaderKill() throws IOException {
         TestQueue gaps = killed().gaps;
 
         gaps.settle(killed.unacknowledged, Action.RELEASE);
@@ -172,7 +173,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void ofABatchOfFiftyWithOneCrasherExactlyOneDies() {
+    void onlyThePoisonMessageOfABatchIsDeadLettered() {
         allowAttempts(5);
         queue.publish(0, batch(50));
         // Simulate a worker that crashes on the poison message, so that the leases of its whole batch expire.
@@ -191,7 +192,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void messageWhoseConsumerIsKilledAtEachDeliveryIsDeadAfterTheConfiguredAttempts() throws IOException {
+    void repeatedConsumerCrashesDeadLetterMessageAfterMaxAttempts() throws IOException {
         allowAttempts(3);
         queue.publish(keyed("a"));
 
@@ -207,7 +208,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void shortTimeToLiveDoesNotWaitBehindALongOneThoughNobodyConsumes() {
+    void shortTtlExpiresBehindLongTtlWithoutConsumers() {
         assertThat(queue.receive()).isEmpty();
         queue.publish(keyed("a").setTtl(millis(HOUR_MILLIS)));
         queue.publish(keyed("b").setTtl(millis(1000)));
@@ -231,7 +232,7 @@ abstract class QueuesContract extends ConsumersContract {
 
     @Test
     @Order(AFTER_THE_KILL)
-    void fiveMillionDelayedMessagesLeaveTheHeapFlat() throws IOException {
+    void fiveMillionDelayedMessagesUseAlmostNoHeap() throws IOException {
         assumeTrue(killed().isFullSize, "a cluster gets that many with -Dmq.system.full-size=true");
         System.out.printf(
                 "live heap: %,d bytes before %,d delayed messages, %,d with them, %,d after the restart%n",
@@ -241,13 +242,13 @@ abstract class QueuesContract extends ConsumersContract {
                 killed.heapBytesAfterRestart);
 
         assertThat(Math.max(killed.heapBytesWithDelayed, killed.heapBytesAfterRestart) - killed.heapBytesWithoutDelayed)
-                .as("less than one int for each message")
+                .as("heap growth, which must be below 4 bytes per message")
                 .isLessThan((long) Integer.BYTES * killed.delayedCount);
     }
 
     @Test
     @Order(AFTER_THE_KILL)
-    void redriveThatIsKilledMidwayGoesOnAndHandsOverEachMessageOnce() throws IOException {
+    void redriveResumesAfterKillAndDeliversEachMessageOnce() throws IOException {
         TestQueue redriven = killed().redriven;
         assertThat(killed.redriveAtKill.getState()).isEqualTo(RedriveProgress.State.RUNNING);
         assertThat(killed.redriveAtKill.getRemaining()).isPositive();
@@ -263,7 +264,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void tokenSettlesAtAnotherNodeAndOnlyOnce() {
+    void leaseCanBeSettledOnceAtAnotherNode() {
         publishToEach(0, 1);
         List<Message> messages = new TestQueue(() -> servers.client(0), name, name).receive(PARTITIONS);
 
@@ -272,7 +273,7 @@ abstract class QueuesContract extends ConsumersContract {
 
     @Test
     @Order(AFTER_THE_KILL)
-    void tokenSettlesAfterTheKillAndOnlyOnce() throws IOException {
+    void leaseCanBeSettledOnceAfterNodeKill() throws IOException {
         assertSettlesOnce(killed().held, killed.heldMessages);
     }
 
@@ -286,16 +287,19 @@ abstract class QueuesContract extends ConsumersContract {
         at.assertDrained(messages.size(), 0);
     }
 
-    /** This test runs after the others, so that the workers' leases have expired. */
+    /**
+     * This test must wait for the leases from before the kill to expire. It runs after the other queue tests, so that
+     * the leases have already expired.
+     */
     @Test
     @Order(AFTER_THE_KILL + 1)
-    void unreliableWorkersLoseNothingAtTheKillAndKeepTheOrderOfKeys() throws IOException {
+    void nodeKillWithUnreliableWorkersKeepsMessagesAndKeyOrder() throws IOException {
         killed().round.assertNothingIsFound();
     }
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void commitOfAQueueGroupsSubscriberAcksOneMessageAlone(int node) {
+    void offsetCommitInQueueGroupAcksOnlyOneMessage(int node) {
         queue.create(GroupSettings.newBuilder().setPrefetch(2));
         queue.publish(0, batch(3));
         try (var member = subscribe(node, "a")) {
@@ -313,7 +317,7 @@ abstract class QueuesContract extends ConsumersContract {
     }
 
     @Test
-    void logGroupBesideAQueueGroupGetsScheduledMessagesAndNoRedrivenOnes() {
+    void logGroupReceivesScheduledMessagesButNotQueueRedrives() {
         TestQueue workers = new TestQueue(queue.clients(), name, name + "-workers");
         try (var reader = subscribe(1, "a")) {
             workers.publish(keyed("at once"));

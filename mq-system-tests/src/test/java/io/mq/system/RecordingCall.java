@@ -58,7 +58,7 @@ final class RecordingCall<Q, A> implements ClientResponseObserver<Q, A>, AutoClo
     /** Waits for at least {@code count} matching responses, and returns all that match. */
     List<A> atLeast(int count, Predicate<A> kind) {
         soon().untilAsserted(() -> assertThat(List.copyOf(received))
-                .as("the call's end: %s", end.getNow(null))
+                .as("final status of the call: %s", end.getNow(null))
                 .filteredOn(kind)
                 .hasSizeGreaterThanOrEqualTo(count));
         return received.stream().filter(kind).toList();

@@ -67,8 +67,8 @@ class ReleasedIT {
                 queue.assertDrained(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
             });
 
-            // In the released version's data, the dead-letter topic has one partition although its source topic has
-            // three.
+            // The old data has a dead-letter topic with one partition, although the source topic has three. Check that
+            // the old dead letters are kept, and that each new one goes to the partition number of its message.
             assertThat(queue.deadLetters(0)).hasSize(formerLetters.size() + 1).containsAll(formerLetters);
             assertThat(rejected)
                     .allSatisfy(message -> assertThat(queue.deadLetters(message.getPartition()))
@@ -79,27 +79,27 @@ class ReleasedIT {
     }
 
     @Test
-    void aSingleNodeOpensWithAllItHadAndAnswersAsBefore() throws Exception {
+    void singleNodeKeepsDataAndApiOfVersion020() throws Exception {
         assertKept("0.2.0", of020().singleNode());
     }
 
     @Test
-    void aSingleNodeBecomesTheFirstOfAClusterWithAllItHad() throws Exception {
+    void singleNodeOfVersion020BecomesAClusterWithAllData() throws Exception {
         assertKept("0.2.0", of020().grownNode());
     }
 
     @Test
-    void aNodeOfAClusterOpensWithAllItHadAndAnswersAsBefore() throws Exception {
+    void clusterNodeKeepsDataAndApiOfVersion020() throws Exception {
         assertKept("0.2.0", of020().clusterNode());
     }
 
     @Test
-    void aSingleNodeOf030OpensWithItsQueuesUsersAndEncryptedMessages() throws Exception {
+    void singleNodeKeepsQueuesUsersAndEncryptedDataOfVersion030() throws Exception {
         assertKept("0.3.0", of030().singleNode());
     }
 
     @Test
-    void aClusterNodeOf030OpensWithItsQueuesUsersAndEncryptedMessages() throws Exception {
+    void clusterNodeKeepsQueuesUsersAndEncryptedDataOfVersion030() throws Exception {
         assertKept("0.3.0", of030().clusterNode());
     }
 }

@@ -13,7 +13,7 @@ class ReleasedPagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.2.0", "0.3.0"})
-    void settingsAndReasonsOfErrorsAreWhatTheyWere(String release) throws IOException {
+    void releasedSettingsAndErrorReasonsAreUnchanged(String release) throws IOException {
         assertKept(release, ReleaseInspector.pages(Path.of("../docs")));
     }
 }

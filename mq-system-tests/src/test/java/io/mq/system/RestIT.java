@@ -87,7 +87,7 @@ class RestIT {
     }
 
     @Test
-    void theJavaClientReadsCommitsAndSeeksAcrossWhatAFilterLeavesOut() throws Exception {
+    void javaClientReadsCommitsAndSeeksInAFilteredGroup() throws Exception {
         create("sifted", 1);
         rest.json("PUT", "/api/v1/groups/sifted", "{\"filter\": \"n >= 5000 AND n / 3 * 3 <> n\"}");
         List<Long> wanted =
@@ -164,7 +164,7 @@ class RestIT {
     }
 
     @Test
-    void bytesArePublishedAndReadAsTheyAre() throws Exception {
+    void binaryPayloadIsPublishedAndReadUnchanged() throws Exception {
         create("bytes", 1);
         byte[] payload = new byte[MESSAGE_BYTES_MAX - 100];
         new Random(1).nextBytes(payload);
@@ -194,11 +194,11 @@ class RestIT {
     }
 
     /**
-     * Slow senders must not occupy the server's threads. If they did, the server could answer the GET only after
-     * closing their connections.
+     * Opens more slow uploads than the server has threads, and then sends a GET. If each upload blocked a thread, the
+     * server could answer the GET only after closing those connections, and the uploads would fail.
      */
     @Test
-    void moreClientsSendSlowlyThanThereAreThreads() throws Exception {
+    void slowUploadsDoNotExhaustServerThreads() throws Exception {
         create("slow", 1);
         URI url = URI.create(server.httpUrl());
         String head = "POST /api/v1/topics/slow/messages HTTP/1.1\r\nHost: mq\r\nContent-Length: 2\r\n\r\n";
@@ -227,7 +227,7 @@ class RestIT {
     }
 
     @Test
-    void aMessageAndABodyBeyondTheLimitAreRefused() throws Exception {
+    void rejectsOversizedMessageAndRequestBody() throws Exception {
         create("large", 1);
 
         HttpResponse<String> message =
@@ -279,7 +279,7 @@ class RestIT {
     }
 
     @Test
-    void pathsMethodsAndMediaTypesThatDoNotExistAreProblemsToo() throws Exception {
+    void unknownPathMethodOrMediaTypeReturnsProblemJson() throws Exception {
         assertProblem(rest.get("/api/v1/nothing"), 404, "NOT_FOUND", "/openapi");
         assertProblem(rest.delete("/api/v1/node"), 405, "METHOD_NOT_ALLOWED", "/openapi");
         assertProblem(
@@ -287,7 +287,7 @@ class RestIT {
     }
 
     @Test
-    void readingOutsideTheLogTellsBothEnds() throws Exception {
+    void outOfRangeErrorIncludesStartAndEndOffsets() throws Exception {
         create("ends", 1);
         rest.json("POST", "/api/v1/topics/ends/messages", "{\"payload\": \"\"}");
 
@@ -323,7 +323,7 @@ class RestIT {
     }
 
     @Test
-    void aGroupCommitsAndIsDescribedAndForgotten() throws Exception {
+    void groupCommitsOffsetsAndIsDescribedAndDeleted() throws Exception {
         create("grouped", 2);
         for (int i = 0; i < 3; i++) {
             rest.json("POST", "/api/v1/topics/grouped/messages", "{\"partition\": 1, \"payload\": \"\"}");
@@ -355,7 +355,7 @@ class RestIT {
     }
 
     @Test
-    void aGroupIsMovedToAnotherOffset() throws Exception {
+    void seekMovesCommittedOffset() throws Exception {
         create("sought", 1);
         for (int i = 0; i < 3; i++) {
             rest.json("POST", "/api/v1/topics/sought/messages", "{\"payload\": \"\"}");
@@ -390,7 +390,7 @@ class RestIT {
     }
 
     @Test
-    void deadLettersGoToATopicOfTheirOwn() throws Exception {
+    void deadLetterIsPublishedToDlqTopic() throws Exception {
         create("work", 1);
 
         HttpResponse<String> published =
@@ -401,7 +401,7 @@ class RestIT {
     }
 
     @Test
-    void metricsAreThereForPrometheusAndForOneTopic() throws Exception {
+    void servesPrometheusAndPerTopicMetrics() throws Exception {
         create("measured", 1);
         rest.json("POST", "/api/v1/topics/measured/messages", "{\"payload\": \"\"}");
 
@@ -421,7 +421,7 @@ class RestIT {
     }
 
     @Test
-    void theNodeSaysWhoItIsAndHowItIs() throws Exception {
+    void nodeReportsIdVersionAndHealth() throws Exception {
         JsonObject node = json(rest.get("/api/v1/node"));
 
         assertThat(node.getString("nodeId")).startsWith("node-");

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the shared HTTP request tests against the real server. There, the container may answer a request before it
- * reaches mq's REST code.
+ * Runs the tests of {@code RequestsContract} against the real server, whose servlet container may answer a request
+ * before mq's REST code sees it.
  */
 @ExtendWith(SharedServer.class)
 class RestRequestsIT extends RequestsContract {
@@ -52,7 +52,7 @@ class RestRequestsIT extends RequestsContract {
         "PUT, /health/ready, 405, METHOD_NOT_ALLOWED",
         "PUT, /api/v1/node, 405, METHOD_NOT_ALLOWED"
     })
-    void errorsAreProblemsEverywhere(String method, String target, int status, String part) throws IOException {
+    void errorsOnAllPathsUseProblemJson(String method, String target, int status, String part) throws IOException {
         Answer answer = http.send(method, target, NO_BODY);
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(status);
@@ -73,7 +73,7 @@ class RestRequestsIT extends RequestsContract {
                 "no media type",
                 "*/*"
             })
-    void metricsAreTextWhateverAScraperWouldRatherHave(String accept) throws IOException {
+    void metricsAreTextRegardlessOfAcceptHeader(String accept) throws IOException {
         Answer answer = http.send("GET", "/metrics?collect[]=cpu", NO_BODY, "Accept: " + accept);
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
@@ -82,7 +82,7 @@ class RestRequestsIT extends RequestsContract {
     }
 
     @Test
-    void charactersThatAClientHasNotEncodedArriveAsTheyAre() throws IOException {
+    void unescapedUtf8InQueryIsPreserved() throws IOException {
         http.send(
                 "POST",
                 "/api/v1/topics",

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Clients are in the middle of their work when the server gets kill -9. All tests share that one kill and the restart
- * after it.
+ * Tests that clients recover when the server is killed with SIGKILL while they are active. The server is killed and
+ * restarted once, before all tests.
  */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -170,7 +170,7 @@ class RestartIT {
     }
 
     @Test
-    void javaProducerLosesDuplicatesAndReordersNothing() {
+    void javaProducerStoresMessagesExactlyOnceAndInOrder() {
         assertStoredInOrder(sentAroundTheKill, 0);
         try (Consumer reader = client.consumer(ConsumerConfig.alone("busy").build())) {
             assertThat(read(reader, 2 * MESSAGES)).isEqualTo(texts(0, 2 * MESSAGES));
@@ -185,14 +185,14 @@ class RestartIT {
     }
 
     @Test
-    void groupThatHasCommittedNothingMissesNothing() {
+    void groupWithoutCommitsKeepsItsStartPosition() {
         Member next = join(calls, "b", Integer.MAX_VALUE);
 
         soon().untilAsserted(() -> assertThat(next.payloads).containsExactlyInAnyOrder("m0", "m1"));
     }
 
     @Test
-    void topicStillRefusesBatchesThatAreNotCompressedAsTheyClaim() {
+    void topicStillRejectsInvalidCompressedBatches() {
         assertThat(client.admin()
                         .describeTopic(CompressedBatchesIT.TOPIC)
                         .join()
@@ -201,9 +201,12 @@ class RestartIT {
         CompressedBatchesIT.assertRefused(client, calls);
     }
 
-    /** {@link SharedServer} sets its data directory in a configuration file that is deliberately hard to parse. */
+    /**
+     * The launcher and the deployed application must agree on the data directory. {@link SharedServer} sets that
+     * directory in a configuration file that is deliberately hard to parse.
+     */
     @Test
-    void launcherAndApplicationFindTheSameDataDirectoryWhateverItIsCalled() {
+    void launcherAndApplicationAgreeOnUnusualDataDirectory() {
         assertThat(calls.publish("kept", "second").getOffset()).isEqualTo(1);
         assertThat(SharedServer.options().dataDirectory()).doesNotExist();
     }

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes that {@code mq secure} has set up: they use only TLS, with clients and with each other, and require
- * sign-in.
+ * Tests a three-node cluster that was set up with {@code mq secure}. The nodes require authentication, and use TLS both
+ * with clients and with each other.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -70,8 +70,8 @@ class SecureClusterIT {
         SecuredDirectory.secure(cluster.options(1), "--authority", authority);
         SecuredDirectory.secure(cluster.options(2), "--authority", authority);
         Files.copy(administrator.authorities().orElseThrow(), files.file("ca.pem"));
-        // As in the Kubernetes manifests, all nodes read the first administrator's credentials from one file, which is
-        // not deleted.
+        // Let all nodes read the first administrator's credentials from one shared file, as the Kubernetes manifests
+        // do. The nodes must not delete that file.
         secret = Files.move(securityFile(0, "first-administrator.properties"), directory.resolve("secret"));
         for (int i = 0; i < SIZE; i++) {
             cluster.set(i, "mq.access.first-administrator-file", secret.toString());
@@ -112,12 +112,12 @@ class SecureClusterIT {
 
         assertThat(nodes)
                 .filteredOn(this::hasForwardedCalls)
-                .as("nodes that have passed calls on")
+                .as("nodes that have forwarded calls")
                 .hasSize(SIZE - 1);
     }
 
     @Test
-    void nodesHaveOneAdministratorAndANewPasswordEndsStreamsOnAll() throws Exception {
+    void nodesShareAdministratorAndPasswordChangeEndsStreamsOnAllNodes() throws Exception {
         try (TestClient client = client(nodes.get(1))) {
             client.createTopic("orders", 1);
         }
@@ -198,7 +198,7 @@ class SecureClusterIT {
         return tails;
     }
 
-    /** Exports a CA of {@code mq secure} as PEM files, so that openssl can sign with it. */
+    /** Exports a CA that {@code mq secure} created as PEM files, so that openssl can sign certificates with it. */
     private void exportAuthority(String name) throws IOException, InterruptedException {
         String export = "pkcs12 -in authority/%s.p12 -passin file:authority/password ".formatted(name);
         files.run(export + "-nokeys -out %s.pem".formatted(name));

@@ -53,7 +53,7 @@ final class Servers implements AutoCloseable {
     }
 
     /**
-     * Starts three nodes with one shard. The first uses the data of a former single node in the subdirectory
+     * Grows a single node into a three-node cluster with one shard. The single node's data must be in the subdirectory
      * {@code n0}.
      */
     static Servers grown(Path directory) throws IOException {
@@ -105,7 +105,10 @@ final class Servers implements AutoCloseable {
         return processes.size();
     }
 
-    /** Returns the client of a node. The number wraps around at the node count. */
+    /**
+     * Returns the client of a node. The node number is taken modulo the node count, so {@code node + 1} is always
+     * valid.
+     */
     TestClient client(int node) {
         return clients.get(node % count());
     }

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A single node that the test classes of one JVM use in turn, because starting a node takes longer than running most
- * classes. When a class begins, the node is running and has no topics or groups. A test may stop or kill the node,
- * which then restarts with the same data and ports.
+ * A single node that all test classes in one JVM share, because starting a node takes longer than most test classes.
+ * Each class begins with a running node that has no topics or groups. If a test stops or kills the node,
+ * {@code running()} restarts it with the same data and ports.
  *
- * <p>Its log is {@code server.err} in a directory {@code target/shared-server…}.
+ * <p>The node's log is {@code server.err} in a directory {@code target/shared-server…}.
  */
 final class SharedServer implements BeforeAllCallback, AfterAllCallback {
 
@@ -71,7 +71,8 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         if (options == null) {
             configure(Files.createTempDirectory(Path.of("target"), "shared-server")
                     .toAbsolutePath());
-            // JUnit's root store would not do: with several forks, Failsafe closes that store after each test class.
+            // Kill the node in a shutdown hook. Registering it in JUnit's root store would kill it too early: with
+            // several forks, Failsafe closes that store after each test class.
             AtExit.run("kill-shared-server", () -> process.kill());
         }
         running();
@@ -92,7 +93,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
         try (TestClient client = new TestClient(running().grpcAddress())) {
-            // A group cannot be deleted until the node has noticed that its members are gone.
+            // Retry, because a group cannot be deleted until the node has noticed that its members are gone.
             soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
                 deleteTopicsAndGroups(client);
                 return true;

@@ -27,7 +27,7 @@ final class SingleSignOn {
         key.setKeyId("key");
     }
 
-    /** Writes the public key, and returns the server settings that accept this issuer's tokens. */
+    /** Writes the public key to the file, and returns the settings that make a server accept this issuer's tokens. */
     Map<String, String> publishTo(Path file) throws IOException {
         Files.writeString(file, new JsonWebKeySet(key).toJson(OutputControlLevel.PUBLIC_ONLY));
         return Map.of(

@@ -38,7 +38,7 @@ class StartIT {
     }
 
     @Test
-    void anUnknownKeyIsNamed() throws Exception {
+    void errorNamesUnknownSetting() throws Exception {
         assertRefused(
                 options.with("mq.limits.mesage-bytes-max", "1MiB"),
                 BAD_CONFIGURATION,
@@ -46,7 +46,7 @@ class StartIT {
     }
 
     @Test
-    void aBadValueIsNamedWithWhatWasExpected() throws Exception {
+    void errorNamesInvalidValueAndExpectedFormat() throws Exception {
         assertRefused(
                 options.with("mq.checkpoint.interval", "soon"),
                 BAD_CONFIGURATION,
@@ -54,19 +54,19 @@ class StartIT {
     }
 
     @Test
-    void aMissingConfigurationFileIsNamed() throws Exception {
+    void errorNamesMissingConfigurationFile() throws Exception {
         assertRefused(options.with("mq.config", "missing.properties"), BAD_CONFIGURATION, "missing.properties");
     }
 
     @Test
-    void aBadValueInTheConfigurationFileIsNamed() throws Exception {
+    void errorNamesInvalidValueInConfigurationFile() throws Exception {
         Files.writeString(directory.resolve("mq.properties"), "mq.limits.topics-max=many\n");
 
         assertRefused(options.with("mq.config", "mq.properties"), BAD_CONFIGURATION, "mq.limits.topics-max=many");
     }
 
     @Test
-    void aTakenGrpcPortIsNamed() throws Exception {
+    void errorNamesGrpcAddressInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
 
@@ -78,7 +78,7 @@ class StartIT {
     }
 
     @Test
-    void aTakenHttpPortIsNamed() throws Exception {
+    void errorNamesHttpAddressInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
 
@@ -97,7 +97,7 @@ class StartIT {
     }
 
     @Test
-    void aDirectoryWithSomethingElseInItIsRefused() throws Exception {
+    void rejectsDataDirectoryWithUnrelatedFiles() throws Exception {
         Files.createDirectory(options.dataDirectory());
         Files.writeString(options.dataDirectory().resolve("thesis.txt"), "do not touch");
 
@@ -113,7 +113,7 @@ class StartIT {
     }
 
     @Test
-    void aSecondServerOnTheDataDirectoryIsRefusedAndSoIsADamagedJournalWithItsPlace() throws Exception {
+    void startFailsOnLockedDataDirectoryAndOnCorruptJournal() throws Exception {
         // Prevent checkpoints. After a checkpoint, recovery would skip the journal entries that this test damages.
         options = options.with("mq.checkpoint.interval", "1h");
         try (ServerProcess server = ServerProcess.start(options);

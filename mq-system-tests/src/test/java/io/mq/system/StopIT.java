@@ -37,8 +37,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * On SIGTERM, the node completes the calls in flight, notifies its clients, and leaves nothing to recover. All tests
- * share one stop and restart.
+ * Tests a graceful stop. On SIGTERM, the node must complete the calls in flight, notify its clients, and leave no
+ * journal entries to replay. The node is stopped and restarted once, before all tests.
  */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -65,7 +65,10 @@ class StopIT {
     private Optional<Integer> exitStatus;
     private String log;
 
-    /** This client keeps one HTTP/2 connection, which it opened before the server had deployed the application. */
+    /**
+     * A client that connects while the server is still starting, before the application is deployed. It keeps using
+     * that HTTP/2 connection.
+     */
     private RestClient rest;
 
     @BeforeAll
@@ -116,17 +119,17 @@ class StopIT {
     }
 
     /**
-     * The exit status also shows that the stop was fast: a node that has not stopped after ten seconds halts with a
+     * Exit status 0 proves that the stop took less than ten seconds, because after that time a node halts with a
      * nonzero status.
      */
     @Test
-    void nodeStopsInTimeAndWithoutComplaint() {
+    void nodeStopsInTimeWithoutLoggingErrors() {
         assertThat(exitStatus).contains(0);
         assertThat(log).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable");
     }
 
     @Test
-    void whatIsInFlightIsAnsweredAndTheNextStartHasNothingToRecover() throws Exception {
+    void inFlightCallsCompleteAndRestartReplaysNothing() throws Exception {
         assertThat(subscriptionEnd.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getCode())
                 .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(failures).allMatch(status -> status.getCode() == Status.Code.UNAVAILABLE);
@@ -135,20 +138,20 @@ class StopIT {
         assertThat(rest.get("/api/v1/topics/t").body()).contains("\"endOffset\":%d".formatted(1 + acknowledged.get()));
     }
 
-    /** A 404 during shutdown would make a client believe that the resource does not exist. */
+    /** A stopping node must not return 404, because a client would conclude that the resource does not exist. */
     @Test
-    void requestsToANodeThatStopsAreAnsweredByItOrByNobody() {
+    void stoppingNodeReturnsOkUnavailableOrNoResponse() {
         assertThat(statusesWhileStopping).isSubsetOf(NO_ANSWER, OK, UNAVAILABLE);
     }
 
     @Test
-    void connectionFromBeforeTheDeploymentIsServed() throws Exception {
+    void connectionOpenedDuringStartupRemainsUsable() throws Exception {
         assertThat(rest.json("POST", "/api/v1/topics", "{\"name\": \"early\"}").statusCode())
                 .isEqualTo(201);
     }
 
     @Test
-    void javaProducerTreatsTheStopLikeAnyOtherInterruption() {
+    void javaProducerResumesAfterGracefulRestart() {
         assertStoredInOrder(sentWhileStopped, 10);
     }
 

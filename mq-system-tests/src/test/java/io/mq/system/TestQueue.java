@@ -47,7 +47,7 @@ import java.util.function.Supplier;
  */
 record TestQueue(Supplier<TestClient> clients, String topic, String group) {
 
-    /** Longer than any test. */
+    /** A duration for leases and delays that must not end during a test. */
     static final long HOUR_MILLIS = 3_600_000;
 
     /** The maximum number of messages or settlements in one call. */
@@ -57,7 +57,7 @@ record TestQueue(Supplier<TestClient> clients, String topic, String group) {
         return clients.get().calls();
     }
 
-    /** Makes the group a queue group in which no lease expires by itself. */
+    /** Configures the group as a queue group. Its leases last an hour, so they do not expire during a test. */
     void create(GroupSettings.Builder settings) {
         calls().alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(group)

@@ -99,7 +99,7 @@ class TlsIT {
     @ParameterizedTest
     @ValueSource(
             strings = {"--http1.1 --tls-max 1.2", "--http1.1", "--http2", "--http2 --cert alice.pem --key alice.key"})
-    void curlIsServed(String options) throws IOException {
+    void curlConnectsOverTls(String options) throws IOException {
         ProgramRun run = curl("--cacert ca.pem " + options);
 
         assertThat(run.output()).contains("\"UP\"");
@@ -107,7 +107,7 @@ class TlsIT {
     }
 
     @Test
-    void whoIsNotTrustedIsNotServed() throws IOException {
+    void untrustedCertificatesAndPlaintextAreRejected() throws IOException {
         assertThat(curl("--cacert ca.pem --cert stranger.pem --key stranger.key")
                         .output())
                 .contains("alert")
@@ -119,7 +119,7 @@ class TlsIT {
     }
 
     @Test
-    void chainOfFiftyIsRefusedAndAShortOneOfTheSameAuthorityIsServed() throws Exception {
+    void rejectsOverlongCertificateChainButAcceptsShortChain() throws Exception {
         List<String> chain = new ArrayList<>();
         String signer = "ca";
         for (int depth = 1; depth <= 50; depth++) {
@@ -131,7 +131,8 @@ class TlsIT {
         files.certificate("far", signer, KEY, "extendedKeyUsage=clientAuth");
         files.certificate("near", "link1", KEY, "extendedKeyUsage=clientAuth");
 
-        // With TLS 1.2, the server finishes the handshake only after it has accepted the client's certificate.
+        // The server's Finished message shows whether it accepted the client's certificate. With TLS 1.2, the server
+        // sends that message only after verifying the certificate.
         String finished = "<<< .*Finished";
         for (String address : addresses()) {
             assertThat(openssl(address, "-alpn h2 -tls1_2 -msg -cert far.pem -key far.key -cert_chain long.chain")
@@ -159,7 +160,7 @@ class TlsIT {
     }
 
     @Test
-    void certificateChangesUnderOpenStreams() throws Exception {
+    void certificateReloadKeepsStreamsOpen() throws Exception {
         AtomicInteger ended = new AtomicInteger();
         List<ManagedChannel> channels = new ArrayList<>();
         try (TestClient client = new TestClient(channel())) {

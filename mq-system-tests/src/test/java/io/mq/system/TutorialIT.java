@@ -90,8 +90,8 @@ class TutorialIT {
     private void run(String command, String shown) throws Exception {
         Path output = home.resolve("output");
         int status = start(command, output).waitFor();
-        // The tutorial shows output for the default address. This test sets MQ_SERVER, so remove the notice that the
-        // CLI prints about it.
+        // The CLI prints a notice when MQ_SERVER is set, as it is in this test. Remove the notice, because the tutorial
+        // uses the default address and does not show it.
         String printed = Files.readString(output).replaceAll("(?m)^.*\\(MQ_SERVER\\)\\.\n", "");
         assertThat(status).as("%s: %s", command, printed).isZero();
         if (!shown.isEmpty()) {

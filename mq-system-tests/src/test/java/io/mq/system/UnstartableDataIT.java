@@ -33,7 +33,10 @@ class UnstartableDataIT {
         return options;
     }
 
-    /** The journal has a user whose 900 roles did not fit in a Derby column. */
+    /**
+     * The archived journal creates a user with 900 roles. Version 0.3.0 failed because the roles did not fit in a
+     * column of its Derby checkpoint database.
+     */
     @Test
     void userWithManyRolesIsKept() throws Exception {
         try (ServerProcess server = ServerProcess.start(unpack("many-roles.zip"));
@@ -50,7 +53,9 @@ class UnstartableDataIT {
         }
     }
 
-    /** A queue group reads four partitions, each with one 8 MiB batch of 4-byte messages. */
+    /**
+     * In the archived data, a queue group reads four partitions. Each partition has one 8 MiB batch of 4-byte messages.
+     */
     @Test
     void batchesOfTinyRecordsAreDelivered() throws Exception {
         try (ServerProcess server = ServerProcess.start(unpack("tiny-records.zip"));
@@ -64,7 +69,7 @@ class UnstartableDataIT {
      * reason of 200 characters.
      */
     @Test
-    void oversizedQueueStateOpensWithTheHeapThatTheErrorNames() throws Exception {
+    void oversizedQueueStateOpensWithSuggestedHeapSize() throws Exception {
         ServerOptions options = unpack("many-nacks.zip");
         Matcher heap;
         try (ServerProcess refused = ServerProcess.launch(options)) {

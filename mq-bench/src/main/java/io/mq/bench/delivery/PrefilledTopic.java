@@ -16,7 +16,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 
-/** A pre-filled topic that new log groups read from the beginning, to measure delivery throughput. */
+/**
+ * A topic for measuring delivery throughput. It is filled first, and then new log groups read it from the beginning.
+ */
 public final class PrefilledTopic {
 
     public static final int PARTITIONS = 6;

@@ -52,7 +52,7 @@ abstract class ClosedLoop {
         }
     }
 
-    /** Returns whether the measurement has ended, so that no more requests should be sent. */
+    /** Returns whether the measurement has ended. Subclasses must then stop sending requests. */
     final boolean isOver() {
         return isOver;
     }

@@ -100,7 +100,7 @@ abstract class EchoCommand implements Callable<Integer> {
 
     private void report(Medians medians, Map<String, Object> memory) {
         Map<String, Object> results = new LinkedHashMap<>();
-        // Print the medians only as JSON or CSV. In human-readable output, the progress lines have already shown them.
+        // Add the medians only to JSON and CSV output. Human-readable output already shows them in its progress lines.
         if (!output.isHumanReadable()) {
             results.put("workload", name);
             results.put("bytes", (long) bytes);

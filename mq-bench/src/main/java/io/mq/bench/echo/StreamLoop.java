@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A closed loop that sends all requests on one bidirectional stream. The first request only initializes the stream. The
- * load starts when the first response arrives, and that response is not counted.
+ * A load generator that sends all requests on one bidirectional stream. The first request only initializes the stream.
+ * Its response starts the load and is not counted.
  *
- * <p>After the first request, all code runs on the Netty event loop thread. Only the in-flight limit throttles sending,
- * so gRPC's ready state is not checked.
+ * <p>After the first request, all code runs on the Netty event loop thread. Sending is throttled only by the limit on
+ * requests in flight; this class does not check whether gRPC is ready for more.
  */
 final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
 
@@ -29,7 +29,10 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     private boolean isOpen;
     private int unanswered;
 
-    /** @param outcomes maps a response to one success flag for each request that it covers */
+    /**
+     * @param outcomes extracts the results from a response. One response may answer several requests, so the list has
+     *     an element for each of them, which is true for success.
+     */
     StreamLoop(
             Channel channel,
             MethodDescriptor<Q, A> method,

@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 
-/** A closed loop that makes one unary call per message. */
+/** A load generator that makes one unary call per message, and starts a new call whenever one completes. */
 final class UnaryLoop<Q, A> extends ClosedLoop {
 
     private final Channel channel;

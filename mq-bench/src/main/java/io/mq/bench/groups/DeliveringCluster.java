@@ -28,13 +28,13 @@ final class DeliveringCluster implements Closeable {
     private static final int NODES = 3;
     static final int PARTITIONS = PrefilledTopic.PARTITIONS;
 
-    /** The startup timeout. Two clusters have six application servers, which take minutes to start on two cores. */
+    /** The startup timeout. A comparison runs two clusters, and their six nodes take minutes to start on two cores. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Cluster cluster;
 
-    /** Each node's counters at the end of the warm-up. Empty until then. */
+    /** Each node's delivery counts and CPU time at the end of the warm-up. Empty until then. */
     private List<Work> before = List.of();
 
     private final PrefilledTopic backlog =
@@ -77,7 +77,10 @@ final class DeliveringCluster implements Closeable {
         }
     }
 
-    /** Creates a client. The node addresses are rotated by {@code number}, so that clients start at different nodes. */
+    /**
+     * Creates a client. The list of node addresses is rotated by {@code number}, so that different clients connect to
+     * different nodes first.
+     */
     MqClient client(int number) {
         List<String> addresses =
                 new ArrayList<>(cluster.nodes().stream().map(Node::grpcAddress).toList());
@@ -122,7 +125,7 @@ final class DeliveringCluster implements Closeable {
         return cluster.residentMegabytesMax();
     }
 
-    /** Returns each node's counters since the warm-up. */
+    /** Returns how much each node has delivered since the warm-up, and how much CPU time it has used. */
     List<Work> work() throws IOException {
         List<Work> now = total();
         List<Work> work = new ArrayList<>();

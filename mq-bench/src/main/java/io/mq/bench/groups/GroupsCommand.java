@@ -89,7 +89,8 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     /**
-     * Summarizes for each node its fraction of all delivered bytes, its bytes per message and its CPU time per message.
+     * Returns three statistics for each node: its fraction of all delivered bytes, the bytes per message, and the CPU
+     * time per message.
      */
     static Map<String, Object> nodes(List<Work> work) {
         double all = work.stream().mapToLong(Work::bytes).sum();

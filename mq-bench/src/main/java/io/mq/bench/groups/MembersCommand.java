@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
 public final class MembersCommand implements Callable<Integer> {
 
     /**
-     * The number of group members that share one client. It keeps the client's open calls, including the streams for
-     * each shard, below the server's limit of calls per connection.
+     * The number of group members that share one client. Each member keeps several calls open, including streams to the
+     * shards, and the total must stay below the server's limit of calls per connection.
      */
     private static final int MEMBERS_PER_CLIENT = 250;
 

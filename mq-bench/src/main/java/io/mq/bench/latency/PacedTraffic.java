@@ -20,8 +20,9 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs one fixed-rate producer and one subscriber on separate connections. Latency is measured from each message's
- * scheduled send time instead of its actual send time, which avoids coordinated omission.
+ * Runs one fixed-rate producer and one subscriber on separate connections. Latency is measured from the time when a
+ * message should have been sent. A stall that delays sending therefore counts as latency, which avoids coordinated
+ * omission.
  *
  * <p>Not thread-safe.
  */

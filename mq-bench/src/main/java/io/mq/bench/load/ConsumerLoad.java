@@ -42,7 +42,8 @@ final class ConsumerLoad implements Closeable {
                     long due = 0;
                     for (ConsumedMessage message : batch) {
                         long its = message.payload().getLong(0);
-                        // Record only one latency sample for consecutive messages with the same timestamp.
+                        // A producer without a rate limit gives many consecutive messages the same timestamp. Record
+                        // the latency only for the first of them.
                         if (its != due) {
                             due = its;
                             delivered.took(due);

@@ -51,8 +51,8 @@ final class LoadRun {
     }
 
     /**
-     * Publishes for the measurement time, then reads all messages twice. The first read is a warm-up and the second is
-     * timed.
+     * Fills the topic by publishing for the configured number of seconds, and then reads all messages twice. The first
+     * read is a warm-up and the second is timed.
      */
     Map<String, Object> consume() throws IOException, InterruptedException {
         withProducers();

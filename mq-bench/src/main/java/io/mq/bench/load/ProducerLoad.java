@@ -12,8 +12,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A producer on its own thread. At a fixed rate, each message carries its scheduled send time, which avoids coordinated
- * omission. At an unlimited rate, each message carries its actual send time.
+ * A producer on its own thread. Each message carries a timestamp for measuring latency. Without a rate limit, this is
+ * the actual send time. At a fixed rate, it is the time when the message should have been sent, so that a stall of the
+ * producer counts as latency (no coordinated omission).
  */
 final class ProducerLoad implements Closeable {
 

@@ -65,7 +65,10 @@ public class BatchBenchmark {
         return parsed;
     }
 
-    /** Also decompresses and validates the records, as the server does if the topic validates compressed batches. */
+    /**
+     * Parses a batch, and then decompresses and validates its records. The server does this for topics that have
+     * validation of compressed batches enabled.
+     */
     @Benchmark
     public RecordBatch parseCheckAndRestore() throws IOException {
         RecordBatch parsed = parseAndCheck();

@@ -36,8 +36,8 @@ import org.openjdk.jmh.annotations.TearDown;
 public class PublishBenchmark {
 
     /**
-     * Enough batches to exceed 256 KiB in total. Above that size, the broker writes the batches directly to the
-     * partition log, and the journal stores only references to them.
+     * The number of batches that {@code batchesPlaced} publishes at once. Together they exceed 256 KiB, so the broker
+     * writes them directly to the partition log, and the journal stores only references to them.
      */
     static final int PLACED = 8;
 
@@ -49,7 +49,10 @@ public class PublishBenchmark {
     private byte[] message;
     private PublishRequest request;
 
-    /** Each iteration uses a new topic, because the data of all iterations would not fit on a small disk. */
+    /**
+     * The topic of the current iteration. Each iteration creates and deletes its own topic, because the data of all
+     * iterations would not fit on a small disk.
+     */
     private String topic;
 
     private int iterations;
@@ -85,7 +88,10 @@ public class PublishBenchmark {
         publishAll(1, this::publishBatch);
     }
 
-    /** Publishes batches that are fsynced directly in the partition log, with only a reference in the journal. */
+    /**
+     * Publishes so many batches at once that the broker writes them directly to the partition log. The journal stores
+     * only references to them.
+     */
     @Benchmark
     @OperationsPerInvocation(PLACED * Batches.MESSAGES)
     public void batchesPlaced() {
@@ -113,7 +119,8 @@ public class PublishBenchmark {
     }
 
     /**
-     * Parses a new copy of the batch for each publish, as a server does, because the broker modifies the batch header.
+     * Parses and publishes one batch. The parsed batch cannot be reused for the next publish, because the broker
+     * modifies its header.
      */
     private CompletableFuture<Published> publishBatch(int number) {
         try {

@@ -11,7 +11,7 @@ interface BadNeighbour extends Closeable {
     /** Starts misbehaving. Must be called only once. */
     void begin();
 
-    /** Returns the number of misbehaving actions so far. */
+    /** Returns how often the client has misbehaved so far, for example the number of malformed frames sent. */
     long acts();
 
     @Override

@@ -31,7 +31,10 @@ final class Batches {
         return batch.setRecordsCrc((int) crc.getValue()).build();
     }
 
-    /** Returns one batch for each kind of corruption. Only the first batch has a wrong checksum. */
+    /**
+     * Returns one batch for each kind of corruption. The first batch has a wrong checksum. The others have a correct
+     * checksum, but are invalid in another way.
+     */
     static List<RecordBatch> damaged(int bytes) {
         RecordBatch sound = sound(bytes);
         return List.of(

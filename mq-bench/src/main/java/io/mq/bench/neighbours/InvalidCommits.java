@@ -7,7 +7,10 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 
-/** A client that commits offsets that it never received, with an assignment generation that never existed. */
+/**
+ * A consumer that sends invalid commits. It has never received the committed offsets, and it names an assignment
+ * generation that does not exist.
+ */
 final class InvalidCommits extends PacedNeighbour {
 
     private static final String TOPIC = "bench-false-commits";

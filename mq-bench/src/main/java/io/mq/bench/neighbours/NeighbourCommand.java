@@ -14,9 +14,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The main class of the child process that runs a misbehaving client. The process prints {@code ready} once it is
- * connected, and starts misbehaving when it reads {@code begin}. When it reads another line or its input ends, it
- * prints its action count, such as {@code acts 29997}, and exits.
+ * The main class of the child process that runs a misbehaving client. The parent controls it through standard input and
+ * output.
+ *
+ * <p>The child prints {@code ready} once it is connected, and starts misbehaving when it reads {@code begin}. The next
+ * line, or the end of the input, stops the child. Before exiting, it prints how often it misbehaved, such as
+ * {@code acts 29997}.
  */
 @Command(name = "neighbour")
 final class NeighbourCommand implements Callable<Integer> {
@@ -55,7 +58,7 @@ final class NeighbourCommand implements Callable<Integer> {
             return;
         }
         neighbour.begin();
-        // Wait for the next line or the end of input.
+        // Let the client misbehave until the parent process sends another line or closes the input.
         in.readLine();
         out.println(ACTS + " " + neighbour.acts());
     }

@@ -16,9 +16,8 @@ import java.util.List;
 final class NeighbourProcess implements Closeable {
 
     /**
-     * The child JVM has a small heap and no optimizing JIT, to limit its resource use. It needs more direct memory than
-     * heap, because consumers that never read keep the received data there, up to the size of their flow control
-     * windows.
+     * The options of the child JVM. A small heap and no optimizing JIT limit its resource use. Direct memory has a
+     * higher limit, because each consumer that never reads buffers up to a full flow control window there.
      */
     private static final List<String> JVM = List.of(
             "-Xms16m", "-Xmx64m", "-XX:MaxDirectMemorySize=512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -60,7 +59,7 @@ final class NeighbourProcess implements Closeable {
         process.sendLine(NeighbourCommand.BEGIN);
     }
 
-    /** Stops the process and returns the number of misbehaving actions. */
+    /** Stops the process and returns how often its client misbehaved. */
     long end() throws IOException {
         process.sendLine(NeighbourCommand.END);
         long acts = Long.parseLong(await(NeighbourCommand.ACTS));

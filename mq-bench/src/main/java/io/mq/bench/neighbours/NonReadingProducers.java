@@ -24,8 +24,8 @@ final class NonReadingProducers implements BadNeighbour {
     private static final int PAYLOAD_BYTES = 10;
 
     /**
-     * The server accepts frames at full speed until its unread responses fill the client's HTTP/2 flow control window.
-     * The smallest window therefore triggers back-pressure soonest.
+     * The client's HTTP/2 flow control window. The server applies back-pressure only after unread responses have filled
+     * this window, so the window is as small as possible.
      */
     private static final int WINDOW_BYTES = 65_535;
 

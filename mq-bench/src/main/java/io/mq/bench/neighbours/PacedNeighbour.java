@@ -18,8 +18,9 @@ abstract class PacedNeighbour implements BadNeighbour {
     }
 
     /**
-     * @param self the endpoint and credentials with which this client misbehaves; {@code server} is used only to create
-     *     the topic
+     * Connects to the server and creates the topic with the credentials in {@code server}.
+     *
+     * @param self the endpoint and credentials for the misbehaving calls
      */
     PacedNeighbour(Endpoint server, String topic, int perSecond, Endpoint self) {
         this.channel = self.connect();

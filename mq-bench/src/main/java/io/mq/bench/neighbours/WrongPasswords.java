@@ -21,8 +21,8 @@ final class WrongPasswords extends PacedNeighbour {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The most calls that this client keeps open. The server allows far fewer per connection, so further calls would
-     * only queue up on this process's heap.
+     * The most calls that this client keeps open. The server runs far fewer calls per connection at once, and the rest
+     * wait on this process's heap, so their number must be limited.
      */
     private static final int OPEN_MAX = 5_000;
 

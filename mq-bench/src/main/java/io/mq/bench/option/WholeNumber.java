@@ -48,7 +48,7 @@ public abstract class WholeNumber implements ITypeConverter<Integer> {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // The code below reports this error with the same message as for a number that is too small.
+            // Not a number. Fall through to the exception below.
         }
         throw new TypeConversionException("'%s' is not an integer of at least %d".formatted(value, min));
     }

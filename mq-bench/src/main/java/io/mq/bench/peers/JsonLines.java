@@ -11,11 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Formats the median results as one JSON line per workload and broker, including the broker's node count.
+ * Formats the median results as one JSON line per workload and broker. Each line includes the broker's node count, and
+ * its peak resident memory if the operating system reports that. The lines for mq also contain mq's ratio to each other
+ * broker.
  *
- * <p>If a workload has several statistics, each appears under its own name, and {@code value} repeats the one named by
- * {@code figure}. The lines for mq also contain the ratio of mq's value to the value of each other broker. Peak
- * resident memory is included if the operating system reports it.
+ * <p>The field {@code value} holds the main result. A latency workload has several statistics, so its line also has a
+ * field for each percentile, and {@code "figure": "p99"} identifies the percentile in {@code value}.
  */
 final class JsonLines {
 

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Benchmarks the brokers in turn, and repeats that for each run, so that changing load on the machine affects all
- * brokers alike. Only one broker and one client process run at a time.
+ * Runs a comparison of brokers. Each repetition measures all brokers in turn (A, B, A, B, …), so that changing load on
+ * the machine affects them equally. Only one broker and one client process run at a time.
  */
 final class PeersRun {
 

@@ -29,7 +29,8 @@ final class Progress {
     }
 
     /**
-     * Prints one workload's results from one run. Prints nothing in JSON mode, which outputs only the final results.
+     * Prints the intermediate results of one workload in one run. Does nothing in JSON mode, which prints only the
+     * final results.
      */
     void measured(String title, Workload workload, List<Double> results) {
         if (isJsonWanted) {

@@ -110,7 +110,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         }
     }
 
-    /** Checks the chart's path up front, because the benchmark may take half an hour. */
+    /** Checks the chart's path before the benchmark starts, so that a bad path does not waste a run of half an hour. */
     private void requireWritableChart() {
         if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
             throw new ParameterException(

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 public final class LowestPriority {
 
     /**
-     * The command prefixes that lower a process's priority, best first. Any other thread preempts a process in Linux's
-     * idle scheduling class, whereas a process at nice 19 still gets a share of the CPU.
+     * The command prefixes that lower a process's priority, best first. With {@code chrt --idle}, the process gives way
+     * to every other thread. With {@code nice}, it still gets a small share of a busy CPU.
      */
     private static final List<List<String>> LAUNCHERS =
             List.of(List.of("chrt", "--idle", "0"), List.of("nice", "-n", "19"));

@@ -17,8 +17,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Idle consumers on a topic that receives no messages. Each is a separate Consume stream without a group and with the
- * Java client's default credit. Several streams share a connection, as they would in an application.
+ * Idle consumers on a topic that receives no messages. Each consumer is a separate Consume stream that belongs to no
+ * group and grants the Java client's default credit. Several streams share a connection, as they would in an
+ * application.
  */
 final class IdleSubscriptions implements Closeable {
 

@@ -24,7 +24,8 @@ final class Handshakes {
 
     /** Performs one handshake and returns the server's certificate. */
     Certificate next() throws IOException {
-        // The socket is closed before it reads the session ticket, so the next connection cannot resume the session.
+        // Close the socket without reading the server's session ticket. The next connection then cannot resume the TLS
+        // session, and needs a full handshake too.
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(server.getHost(), server.getPort())) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setApplicationProtocols(new String[] {"h2"});

@@ -10,7 +10,10 @@ import java.util.Map;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A security feature whose cost is measured, with the server configurations without and with the feature. */
+/**
+ * A security feature whose cost is measured. Each constant has two server configurations: one without the feature and
+ * one with it.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The Start records are immutable.
 enum Layer {
     TLS(new Start(false, Map.of()), new Start(true, Map.of(Layer.SIGN_IN_KEY, "off"))),

@@ -41,7 +41,7 @@ public record ResidentMemory(Path directory) {
         try {
             Files.writeString(directory.resolve("clear_refs"), RESET_PEAK);
         } catch (IOException e) {
-            // Ignored: the reported peak then covers a longer period.
+            // The peak cannot be reset. That is tolerable: it then also covers the time before this call.
         }
     }
 

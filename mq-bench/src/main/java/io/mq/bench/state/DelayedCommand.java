@@ -34,7 +34,7 @@ public final class DelayedCommand extends StateCommand {
     /** A fixed seed, so that due times are random but in the same order in every run. */
     private static final long SEED = 1;
 
-    /** Enough concurrent calls for several to share each fsync. */
+    /** The number of concurrent publish calls. It is high enough that several calls share each fsync. */
     private static final int IN_FLIGHT = 32;
 
     @Option(

@@ -86,8 +86,8 @@ abstract class StateCommand implements Callable<Integer> {
 
     private static Map<String, Object> empty(RestartableServer server) throws IOException {
         Map<String, Object> results = new LinkedHashMap<>();
-        // Restart the empty node to get a baseline. The very first start does extra work, so as a baseline it would
-        // make the restart of the filled node look too fast.
+        // Time a restart of the empty node, to compare the restart of the filled node with. The very first start is
+        // unsuitable for that comparison, because it does extra work.
         results.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();

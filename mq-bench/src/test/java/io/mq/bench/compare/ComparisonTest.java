@@ -39,7 +39,7 @@ class ComparisonTest {
     }
 
     @Test
-    void mediansAreThoseOfTheRoundsAfterTheWarmUp() throws IOException, InterruptedException {
+    void mediansExcludeTheWarmUpRound() throws IOException, InterruptedException {
         Medians medians = new Comparison(
                         side("publish", 1, 300, 100, 200), side("echo", 9999, 400, 1000, 100), lines::add)
                 .run(3);
@@ -50,14 +50,14 @@ class ComparisonTest {
     }
 
     @Test
-    void sidesTakeTurns() throws IOException, InterruptedException {
+    void ratesAreMeasuredAlternately() throws IOException, InterruptedException {
         var unused = new Comparison(side("publish", 1, 1), side("echo", 1, 1), lines::add).run(1);
 
         assertThat(order).containsExactly("echo", "publish", "echo", "publish");
     }
 
     @Test
-    void eachRoundTakesALine() throws IOException, InterruptedException {
+    void printsOneLinePerRound() throws IOException, InterruptedException {
         var unused = new Comparison(side("publish", 10, 93150), side("echo", 20, 122556), lines::add).run(1);
 
         assertThat(lines)

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 class MedianTest {
 
     @Test
-    void ofAnOddNumberIsTheMiddleOne() {
+    void medianOfOddCountIsTheMiddleValue() {
         assertThat(Median.of(List.of(30.0, 10.0, 20.0))).isEqualTo(20);
         assertThat(Median.of(List.of(7.0))).isEqualTo(7);
     }
 
     @Test
-    void ofAnEvenNumberIsBetweenTheMiddleTwo() {
+    void medianOfEvenCountIsTheMeanOfTheMiddleValues() {
         assertThat(Median.of(List.of(40.0, 10.0, 20.0, 31.0))).isEqualTo(25.5);
     }
 }

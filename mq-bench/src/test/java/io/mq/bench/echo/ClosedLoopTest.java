@@ -71,12 +71,13 @@ class ClosedLoopTest {
     }
 
     @Test
-    void aStreamIsAnsweredInFullBeforeItEnds() throws IOException {
+    void streamReceivesAllResponsesBeforeItEnds() throws IOException {
         long start = System.nanoTime();
 
         double rate = stream().run(this::isEnough);
 
-        // The rate excludes the response that opened the stream and responses that arrived after the measurement.
+        // Expect only half of the responses in the rate. The loop does not count the response that opened the stream,
+        // or responses that arrived after the measurement.
         double secondsAtTheMost = (System.nanoTime() - start) / 1e9;
         assertThat(rate).isBetween(ENOUGH / 2 / secondsAtTheMost, Double.MAX_VALUE);
         assertThat(service.ended.get()).isEqualTo(1);
@@ -87,20 +88,20 @@ class ClosedLoopTest {
     }
 
     @Test
-    void theTimeEndsALoopThatNothingElseEnds() throws IOException {
+    void loopStopsWhenItsDurationHasPassed() throws IOException {
         assertThat(stream().run(Duration.ZERO)).isNotNegative();
         assertThat(service.ended.get()).isEqualTo(1);
     }
 
     @Test
-    void aRefusalWithinAStreamIsAFailure() {
+    void rejectedStreamRequestFailsTheRun() {
         service.nodeId = "refused";
 
         assertThatIOException().isThrownBy(() -> stream().run(() -> false)).withMessageContaining("refused");
     }
 
     @Test
-    void aCallThatFailsIsAFailure() {
+    void failedCallFailsTheRun() {
         service.failure = Status.RESOURCE_EXHAUSTED.withDescription("too much");
 
         assertThatIOException().isThrownBy(() -> unary().run(() -> false)).withMessageContaining("too much");

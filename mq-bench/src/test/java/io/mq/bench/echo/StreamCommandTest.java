@@ -20,7 +20,7 @@ class StreamCommandTest {
     private static final int BYTES_MAX = 1 << 20;
 
     @Test
-    void aFrameHasASoundBatchOfOneMessage() throws IOException {
+    void frameContainsAValidSingleMessageBatch() throws IOException {
         ByteString payload = ByteString.copyFrom(new byte[] {0, -1, 7});
 
         PublishStreamRequest request = StreamCommand.frame(payload);

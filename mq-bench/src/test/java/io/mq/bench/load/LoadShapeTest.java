@@ -17,13 +17,13 @@ class LoadShapeTest {
     }
 
     @Test
-    void messagesInTurnNameTheNextPartition() {
+    void roundRobinCyclesThroughPartitions() {
         assertThat(partitionsOfFourMessages(Spread.ROUND_ROBIN).map(OptionalInt::getAsInt))
                 .containsExactly(0, 1, 2, 0);
     }
 
     @Test
-    void keylessMessagesLeaveTheChoiceToTheClient() {
+    void keylessMessagesHaveNoExplicitPartition() {
         assertThat(partitionsOfFourMessages(Spread.KEYLESS)).containsOnly(OptionalInt.empty());
     }
 }

@@ -27,21 +27,21 @@ class PublishBenchmarkTest {
     }
 
     @Test
-    void aBatchStoresItsMessages() {
+    void batchBenchmarkStoresTheDeclaredMessageCount() {
         benchmark.batch();
 
         assertThat(benchmark.stored()).isEqualTo(Batches.MESSAGES);
     }
 
     @Test
-    void placedBatchesStoreAllOfTheirs() {
+    void directWriteBenchmarkStoresTheDeclaredMessageCount() {
         benchmark.batchesPlaced();
 
         assertThat(benchmark.stored()).isEqualTo(PublishBenchmark.PLACED * Batches.MESSAGES);
     }
 
     @Test
-    void singleMessagesAreAsManyAsABatchHas() {
+    void singleMessageBenchmarkStoresTheDeclaredMessageCount() {
         benchmark.messages();
 
         assertThat(benchmark.stored()).isEqualTo(Batches.MESSAGES);

@@ -26,7 +26,7 @@ class BatchesTest {
     }
 
     @Test
-    void everyDamageIsOneThatAServerRefuses() {
+    void everyCorruptBatchFailsValidation() {
         assertThat(Batches.damaged(100))
                 .hasSize(7)
                 .allSatisfy(

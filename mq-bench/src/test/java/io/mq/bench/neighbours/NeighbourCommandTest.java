@@ -43,18 +43,18 @@ class NeighbourCommandTest {
     }
 
     @Test
-    void beginsWhenItIsToldAndReportsAtTheEnd() throws IOException {
+    void startsOnBeginAndPrintsActionCountOnEnd() throws IOException {
         assertThat(obey("begin\nend\n").lines()).containsExactly("ready", "acts 1");
     }
 
     @Test
-    void doesNothingBeforeItIsTold() throws IOException {
+    void doesNothingWithoutBeginCommand() throws IOException {
         assertThat(obey("").lines()).containsExactly("ready");
         assertThat(neighbour.acts()).isZero();
     }
 
     @Test
-    void endsWithWhoeverStartedIt() throws IOException {
+    void stopsWhenStandardInputIsClosed() throws IOException {
         assertThat(obey("begin\n").lines()).containsExactly("ready", "acts 1");
     }
 }

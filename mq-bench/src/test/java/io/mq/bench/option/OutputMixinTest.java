@@ -29,7 +29,7 @@ class OutputMixinTest {
     }
 
     @Test
-    void peopleGetATable() {
+    void defaultOutputIsATable() {
         Locale.setDefault(Locale.ROOT);
 
         assertThat(printed().lines())
@@ -47,7 +47,7 @@ class OutputMixinTest {
     }
 
     @Test
-    void machinesGetTheSameInEveryLocale() {
+    void jsonAndCsvAreLocaleIndependent() {
         Locale.setDefault(Locale.GERMANY);
 
         assertThat(printed("--json").strip())

@@ -11,7 +11,7 @@ import picocli.CommandLine.TypeConversionException;
 class WholeNumberTest {
 
     @Test
-    void theLeastIsTaken() {
+    void acceptsTheMinimumValue() {
         assertThat(new WholeNumber.FromZero().convert("0")).isZero();
         assertThat(new WholeNumber.FromOne().convert("1")).isOne();
         assertThat(new WholeNumber.FromTwo().convert("2")).isEqualTo(2);
@@ -20,7 +20,7 @@ class WholeNumberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-5", "many", "1.5", "", "9999999999"})
-    void anythingElseIsRefusedWithWhatIsAllowed(String value) {
+    void invalidValueIsRejectedWithTheMinimumInTheMessage(String value) {
         assertThatExceptionOfType(TypeConversionException.class)
                 .isThrownBy(() -> new WholeNumber.FromOne().convert(value))
                 .withMessage("'%s' is not an integer of at least 1", value);

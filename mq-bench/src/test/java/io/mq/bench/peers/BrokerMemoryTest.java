@@ -16,14 +16,14 @@ class BrokerMemoryTest {
     private Path directory;
 
     @Test
-    void allProcessesAreAddedUp() throws IOException {
+    void peakIsTheSumOverAllProcesses() throws IOException {
         BrokerMemory memory = new BrokerMemory(List.of(process("1", 100), process("2", 30), process("3", 7)));
 
         assertThat(memory.peakBytes()).hasValue(137 * 1024);
     }
 
     @Test
-    void withOneThatIsGoneNothingIsKnown() throws IOException {
+    void peakIsUnknownIfAProcessHasExited() throws IOException {
         BrokerMemory memory = new BrokerMemory(List.of(process("1", 100), new ResidentMemory(directory.resolve("2"))));
 
         assertThat(memory.peakBytes()).isEmpty();

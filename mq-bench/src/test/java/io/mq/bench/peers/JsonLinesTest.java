@@ -24,7 +24,7 @@ class JsonLinesTest {
     }
 
     @Test
-    void mqsLineCarriesItsRatioToEachPeer() {
+    void mqLineIncludesRatioToEachOtherBroker() {
         results.add(Workload.PUBLISH_100B, "mq", List.of(1500.0));
         results.add(Workload.PUBLISH_100B, "kafka", List.of(1000.0));
         results.add(Workload.PUBLISH_100B, "nats", List.of(500.0));
@@ -70,7 +70,7 @@ class JsonLinesTest {
     }
 
     @Test
-    void peakMemoryComesLastWhereItIsKnown() {
+    void peakMemoryIsAppendedIfKnown() {
         results.add(Workload.CONSUME_1KIB, "mq", List.of(10.0));
         results.add(Workload.CONSUME_1KIB, "kafka", List.of(10.0));
         results.addRssPeak(Workload.CONSUME_1KIB, "mq", 400_000_000);
@@ -91,7 +91,7 @@ class JsonLinesTest {
     }
 
     @Test
-    void numbersHaveAPointInEveryLocale() {
+    void numbersUseADecimalPointInEveryLocale() {
         Locale.setDefault(Locale.GERMANY);
         results.add(Workload.PUBLISH_1KIB, "mq", List.of(1234.5));
 

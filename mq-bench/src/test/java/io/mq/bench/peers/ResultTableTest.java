@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ResultTableTest {
 
     @Test
-    void eachFigureHasARowWithTheBrokersAndTheRatios() {
+    void eachStatisticHasARowWithValuesAndRatios() {
         Results results = new Results();
         results.add(Workload.E2E_1000, "mq", List.of(0.5, 1.0, 4.0));
         results.add(Workload.E2E_1000, "kafka", List.of(1.0, 4.0, 32.0));
@@ -26,7 +26,7 @@ class ResultTableTest {
     }
 
     @Test
-    void peakMemoryHasATableOfItsOwn() {
+    void peakMemoryIsShownInASeparateTable() {
         Results results = new Results();
         results.add(Workload.PUBLISH_100B, "mq", List.of(10.0));
         results.add(Workload.PUBLISH_100B, "kafka", List.of(10.0));

@@ -22,7 +22,7 @@ class ResultsTest {
     }
 
     @Test
-    void eachFigureHasItsOwnMedian() {
+    void medianIsComputedPerStatistic() {
         results.add(Workload.E2E_1000, "mq", List.of(1.0, 9.0, 20.0));
         results.add(Workload.E2E_1000, "mq", List.of(2.0, 8.0, 30.0));
         results.add(Workload.E2E_1000, "mq", List.of(3.0, 7.0, 10.0));
@@ -33,7 +33,7 @@ class ResultsTest {
     }
 
     @Test
-    void ratioIsThatOfTheMedians() {
+    void ratioIsComputedFromMedians() {
         add("mq", 100, 300, 200);
         add("kafka", 50, 5000, 100);
 

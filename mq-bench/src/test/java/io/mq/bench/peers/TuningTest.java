@@ -33,7 +33,7 @@ class TuningTest {
     }
 
     @Test
-    void bothKafkasAndNatsAreTuned() {
+    void overridesApplyToBothKafkaVariantsAndNats() {
         Tuning tuning = parsed(OPTIONS);
 
         assertThat(published(tuning, "kafka")).contains("linger.ms=5", "client.id=a=b");
@@ -42,7 +42,7 @@ class TuningTest {
     }
 
     @Test
-    void withoutOptionsAllIsAsAdvised() {
+    void recommendedSettingsAreTheDefault() {
         for (Peer peer : parsed().peers()) {
             Peer advised = Peers.find(peer.name(), Peers.OTHERS).orElseThrow();
             assertThat(settings(peer)).isEqualTo(settings(advised));

@@ -39,7 +39,7 @@ class BenchProcessTest {
     }
 
     @Test
-    void linesGoBothWaysUntilItsEnd() throws IOException {
+    void exchangesLinesWithChildUntilItExits() throws IOException {
         try (BenchProcess parrot = launch()) {
             assertThat(parrot.nextLine())
                     .hasValueSatisfying(line -> assertThat(line).matches("hello (29|3\\d)"));
@@ -52,7 +52,7 @@ class BenchProcessTest {
     }
 
     @Test
-    void failureShowsWhatItHasPrinted() throws IOException {
+    void failureIncludesChildErrorOutput() throws IOException {
         try (BenchProcess failing = BenchProcess.launch("the parrot", List.of(), List.of(), Parrot.class, List.of())) {
             assertThat(failing.nextLine()).isEmpty();
             assertThatThrownBy(failing::awaitSuccess)
@@ -63,7 +63,7 @@ class BenchProcessTest {
     }
 
     @Test
-    void closingEndsIt() throws IOException {
+    void closeKillsTheChildProcess() throws IOException {
         BenchProcess parrot = launch();
         parrot.close();
         assertThatThrownBy(() -> parrot.sendLine("polly")).isInstanceOf(IOException.class);

@@ -58,7 +58,7 @@ class IdleSubscriptionsTest {
     }
 
     @Test
-    void allAreOpenAndShareTheConnections() throws IOException, InterruptedException {
+    void opensAllSubscriptionsOnSharedConnections() throws IOException, InterruptedException {
         try (IdleSubscriptions open = open(25, 10)) {
             assertThat(service.opened.get()).isEqualTo(25);
             assertThat(service.credited.get()).isEqualTo(25);
@@ -68,7 +68,7 @@ class IdleSubscriptionsTest {
     }
 
     @Test
-    void oneNeedsOneConnection() throws IOException, InterruptedException {
+    void singleSubscriptionUsesOneConnection() throws IOException, InterruptedException {
         try (IdleSubscriptions open = open(1, 100)) {
             assertThatCode(open::requireOpen).doesNotThrowAnyException();
             assertThat(clients).hasSize(1);
@@ -76,7 +76,7 @@ class IdleSubscriptionsTest {
     }
 
     @Test
-    void oneThatIsRefusedIsAFailure() {
+    void openFailsIfASubscriptionIsRejected() {
         service.openMax = 3;
 
         assertThatIOException().isThrownBy(() -> open(10, 2)).withMessageContaining("no more");

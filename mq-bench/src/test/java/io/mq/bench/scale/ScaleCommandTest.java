@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ScaleCommandTest {
 
     @Test
-    void eachSubscriptionTakesItsShareOfWhatWasAdded() {
+    void memoryIncreaseIsDividedByAddedSubscriptions() {
         Footprint one = new Footprint(50_000_000, 300_000_000);
         Footprint thousand = new Footprint(59_990_000, 319_980_000);
 
@@ -26,7 +26,7 @@ class ScaleCommandTest {
     }
 
     @Test
-    void theRatioIsThatOfManyToOne() {
+    void ratioIsScaledRateDividedByBaselineRate() {
         assertThat(ScaleCommand.results(1000, new Medians(80, 100)))
                 .containsEntry("count", 1000L)
                 .containsEntry("published_per_s", 80.0)

@@ -22,7 +22,7 @@ class DirectoriesTest {
     }
 
     @Test
-    void anExistingOneIsTakenAsItIs() throws IOException {
+    void existingDirectoryIsLeftUnchanged() throws IOException {
         Path file = Files.createFile(temporary.resolve("kept"));
 
         assertThat(Directories.create(temporary)).isEqualTo(temporary);
@@ -30,14 +30,14 @@ class DirectoriesTest {
     }
 
     @Test
-    void aLinkToADirectoryWillDo() throws IOException {
+    void acceptsSymlinkToADirectory() throws IOException {
         Path link = Files.createSymbolicLink(temporary.resolve("link"), Files.createDirectory(temporary.resolve("d")));
 
         assertThat(Directories.create(link)).isEqualTo(link);
     }
 
     @Test
-    void aFileInThePlaceOfADirectoryIsNamed() throws IOException {
+    void errorNamesTheFileThatBlocksThePath() throws IOException {
         Path file = Files.createFile(temporary.resolve("file"));
 
         assertThatIOException().isThrownBy(() -> Directories.create(file)).withMessage(file + " is a file");

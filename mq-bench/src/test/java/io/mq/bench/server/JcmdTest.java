@@ -13,7 +13,7 @@ class JcmdTest {
     private final Jcmd jcmd = Jcmd.find().orElseThrow();
 
     @Test
-    void garbageOfAnotherProcessIsCollectedWhenItReturns() throws IOException {
+    void collectGarbageReturnsAfterTheGcHasRun() throws IOException {
         long before = collections();
 
         jcmd.collectGarbage(ProcessHandle.current().pid());
@@ -28,7 +28,7 @@ class JcmdTest {
     }
 
     @Test
-    void aProcessThatIsNotThereIsAFailure() {
+    void failsForNonexistentProcess() {
         assertThatIOException()
                 .isThrownBy(() -> jcmd.collectGarbage(Integer.MAX_VALUE))
                 .withMessageContaining("GC.run failed");

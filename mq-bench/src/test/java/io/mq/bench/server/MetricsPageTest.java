@@ -33,12 +33,12 @@ class MetricsPageTest {
     }
 
     @Test
-    void allSeriesOfANameAreAddedUp() {
+    void sumsAllSeriesOfAMetric() {
         assertThat(page.sum("jvm_memory_pool_collection_used_bytes", "")).hasValue(4.3e7);
     }
 
     @Test
-    void aNameThatIsNotThereHasNoSum() {
+    void sumIsEmptyForUnknownMetricOrLabel() {
         assertThat(page.sum("jvm_memory", "")).isEmpty();
         assertThat(page.sum("mq_ready", "area=\"heap\"")).isEmpty();
     }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ResidentMemoryTest {
 
     /**
-     * The number of bytes by which the reported peak may be too low. The kernel adds its per-CPU page counters to the
-     * current size, but not to the peak.
+     * The number of bytes by which the reported peak may be too low. Linux first counts new pages per CPU. It includes
+     * these pending counts in the current resident size, but not in the peak.
      */
     private static final long PAGES_NOT_YET_IN_THE_PEAK = 4 << 20;
 
@@ -23,7 +23,7 @@ class ResidentMemoryTest {
     private Path proc;
 
     @Test
-    void kilobytesOfTheKernelAre1024Bytes() throws IOException {
+    void procKilobytesAreReadAs1024Bytes() throws IOException {
         Files.writeString(proc.resolve("status"), """
                 Name:\tjava
                 VmPeak:\t 9000000 kB
@@ -67,7 +67,7 @@ class ResidentMemoryTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void thisProcessHasAPeakAboutAsHighAsWhatItHasNowOrHigher() {
+    void peakIsRoughlyAtLeastTheCurrentSize() {
         ResidentMemory memory = ResidentMemory.of(ProcessHandle.current().pid());
 
         long now = memory.bytes().orElseThrow();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerAddressTest {
 
     @Test
-    void aServerThatListensIsFound() throws IOException {
+    void acceptsAddressOfAListeningServer() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatCode(() -> ServerAddress.requireListening("127.0.0.1:" + socket.getLocalPort()))
                     .doesNotThrowAnyException();

@@ -7,7 +7,8 @@ import java.util.List;
  * The result of a chaos run on single nodes.
  *
  * @param unchecked acknowledged messages that retention deleted before they were checked
- * @param recoveryMillis for each round, the time from process launch to the first acknowledgement, excluding the check
+ * @param recoveryMillis for each round, the time from process launch to the first acknowledged publish, minus the time
+ *     spent checking the stored data
  */
 public record ChaosReport(
         int rounds,

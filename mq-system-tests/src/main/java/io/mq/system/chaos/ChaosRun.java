@@ -57,8 +57,8 @@ public final class ChaosRun {
 
     /** Creates a run that prints a line to {@code progress} after each round. */
     public ChaosRun(Path directory, int rounds, long seed, PrintStream progress) throws IOException {
-        // Files are small and intervals short, so that some kills hit a checkpoint, a segment roll, a journal roll or
-        // the deletion of segments.
+        // Use small files and short intervals. The server is then sometimes killed during a checkpoint, a segment roll,
+        // a journal roll or the deletion of segments.
         this.options = ServerOptions.in(directory)
                 .with("mq.checkpoint.interval", "300ms")
                 .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")

@@ -46,22 +46,23 @@ import java.util.stream.Stream;
 public final class ClusterRun {
 
     /**
-     * The number of producers that measure how long a fault interrupts publishing. They send one message at a time, to
-     * nodes that the fault does not hit.
+     * The number of producers that measure how long a fault interrupts publishing. They send one message at a time, and
+     * connect only to healthy nodes.
      */
     private static final int PROBES = 2;
 
     /**
-     * The call deadline of the clients that measure interruptions. It is only slightly above the 2 s that a node waits
-     * for a leader. A longer deadline would delay the retry and inflate the measurement.
+     * The call deadline of the clients that measure how long a fault interrupts service. A node waits up to 2 s for a
+     * leader, so the deadline is slightly longer than that. A much longer deadline would delay the client's retry and
+     * inflate the measurement.
      */
     private static final Duration PROBE_DEADLINE = Duration.ofSeconds(3);
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     /**
-     * The number of messages that must be acknowledged and delivered before the next fault. The fault is then injected
-     * after a random delay.
+     * The number of messages that must be acknowledged and delivered before the next fault, to show that the cluster
+     * works. The fault follows after a further random delay.
      */
     private static final int SETTLED_MESSAGES = 10;
 
@@ -81,15 +82,16 @@ public final class ClusterRun {
     private static final String CHECKPOINT_INTERVAL = "15s";
 
     /**
-     * With this checkpoint interval, a restarted node never needs a snapshot. Upgrade runs avoid snapshots, because
-     * version 0.2.0 may close its Raft log permanently while it fetches a snapshot on a busy CPU.
+     * The checkpoint interval for runs that test an upgrade. It is so long that a restarted node never needs a
+     * snapshot. This avoids a bug in version 0.2.0, which may close its Raft log permanently if it fetches a snapshot
+     * while the CPU is busy.
      */
     private static final String UPGRADE_CHECKPOINT_INTERVAL = "10m";
 
     /** The number of rounds between checks of all retained messages. The run also ends with such a check. */
     private static final int FULL_CHECK_ROUNDS = 50;
 
-    /** Messages that no node may log, whatever the fault. */
+    /** The run fails if a node's log contains one of these texts. No injected fault should cause them. */
     private static final List<String> NEVER = List.of("Stored messages are damaged", "OutOfMemoryError");
 
     private final Path directory;
@@ -224,7 +226,10 @@ public final class ClusterRun {
         return Cluster.launch(options, network, nodes, features);
     }
 
-    /** Returns options with small segments, so that some faults hit while a segment is being created or deleted. */
+    /**
+     * Returns the server options. Segments are small, so that some faults occur while a segment is being created or
+     * deleted.
+     */
     private ServerOptions options() {
         return ServerOptions.in(directory)
                 .with("mq.cluster.shards", Integer.toString(shards))
@@ -310,7 +315,10 @@ public final class ClusterRun {
         clients.start(workload.watcher(), healthy, PROBE_DEADLINE);
     }
 
-    /** Returns the clocks of all clients that measure gaps in their progress. The consumer's clock comes last. */
+    /**
+     * Returns the clocks that measure how long clients go without progress: one for each measuring producer, followed
+     * by one for the consumer.
+     */
     private List<GapClock> clocks() {
         return Stream.concat(
                         probes().stream().map(Probe::gaps),
@@ -331,11 +339,13 @@ public final class ClusterRun {
     }
 
     /**
-     * Waits until all measuring clients make progress again, and returns their longest interruptions since the fault.
+     * Waits until the clients that measure interruptions make progress again. Returns the longest interruption since
+     * the fault, for the producers and for the consumer.
      */
     private Gaps.Gap awaitEndOfGap(Cluster cluster, Fault fault) throws InterruptedException, StuckException {
         List<GapClock> clocks = clocks();
-        // A clock records a gap only when the gap ends, so wait for each client's next acknowledgement or message.
+        // An interruption is recorded only when it ends, so wait until each client gets its next acknowledgement or
+        // message.
         List<Long> before = clocks.stream().map(GapClock::moves).toList();
         await(
                 cluster,
@@ -351,8 +361,8 @@ public final class ClusterRun {
     }
 
     /**
-     * Waits until the consumer groups have received all messages acknowledged so far. Only the groups that are required
-     * to keep up with the producers count.
+     * Waits until the consumer groups have received all messages acknowledged so far. Groups that the workload allows
+     * to fall behind are ignored.
      */
     private void awaitDelivered(Cluster cluster) throws InterruptedException, StuckException {
         List<Long> ends = workload.acknowledgedEnds();

@@ -22,7 +22,8 @@ final class Divergence {
      *
      * @param nodes the nodes' data directories
      * @param acknowledgedEnds for each partition, the end offset that every node must have reached
-     * @param wholeTopics other topics, which must be complete on every node
+     * @param wholeTopics additional topics from which nothing is deleted, so that every node must have all of their
+     *     batches
      * @return the number of logs, including side logs, that had batches to compare
      */
     static int find(List<Path> nodes, List<Long> acknowledgedEnds, List<String> wholeTopics, Findings findings)
@@ -65,8 +66,8 @@ final class Divergence {
     }
 
     /**
-     * Returns only the batches in the offset range that all replicas have, because nodes delete old segments
-     * independently.
+     * Trims the batches of each replica to the offset range that all replicas have. The ranges may differ, because each
+     * node deletes old segments on its own schedule.
      */
     private static List<NavigableMap<Long, Integer>> overlap(List<NavigableMap<Long, Integer>> replicas) {
         if (replicas.stream().anyMatch(NavigableMap::isEmpty)) {

@@ -9,14 +9,17 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Collects the gap of each round: the time for which clients of healthy nodes made no progress. */
+/**
+ * Collects how long each fault interrupted service. A gap is a period in which a client of a healthy node made no
+ * progress.
+ */
 final class Gaps {
 
     /**
      * The gaps of one round.
      *
-     * @param producerMillis the longest time without an acknowledgement
-     * @param consumerMillis the longest time without a delivery to a group's only member
+     * @param producerMillis the longest time that a producer went without an acknowledgement
+     * @param consumerMillis the longest time that the measuring consumer went without a delivery
      */
     record Gap(long producerMillis, long consumerMillis) {}
 

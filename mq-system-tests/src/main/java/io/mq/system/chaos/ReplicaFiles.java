@@ -27,7 +27,7 @@ final class ReplicaFiles {
     /** Returns the end offset of a partition, or 0 if it has no messages. */
     long end(int partition) throws IOException {
         List<Path> segments = segments(Integer.toString(partition));
-        // The newest segment may still be empty.
+        // Search backwards for a segment with a batch, because the newest segment may still be empty.
         for (int i = segments.size() - 1; i >= 0; i--) {
             NavigableMap<Long, Integer> batches = new TreeMap<>();
             long end = scan(segments.get(i), batches);
@@ -38,7 +38,7 @@ final class ReplicaFiles {
         return 0;
     }
 
-    /** Returns a checksum of all bytes of each batch in a log, by base offset. */
+    /** Returns a map from the base offset of each batch in the log to a checksum of the whole batch. */
     NavigableMap<Long, Integer> checksums(String log) throws IOException {
         NavigableMap<Long, Integer> batches = new TreeMap<>();
         for (Path segment : segments(log)) {
@@ -52,7 +52,7 @@ final class ReplicaFiles {
         return directories().stream().map(log -> log.getFileName().toString()).toList();
     }
 
-    /** Returns the segment files of a log, oldest first. They are all in one shard. */
+    /** Returns the segment files of a log, oldest first. */
     private List<Path> segments(String log) throws IOException {
         List<Path> segments = new ArrayList<>();
         for (Path directory : directories()) {

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Records the exit statuses of commands, and the options and subcommands in their help. */
+/**
+ * Records the command line behavior that later versions must keep: the exit status of each command, and the options and
+ * subcommands that its help lists.
+ */
 final class CommandPromises {
 
     /**

@@ -78,8 +78,8 @@ final class Contents {
                             "created at " + instant(topic.getCreatedAt()),
                             "config " + config(topic.getConfig()),
                             "partitions " + topic.getPartitionsCount()));
-            // Skip the "later-" topics, whose content changes: each has a scheduled message that becomes due a year
-            // after the release was recorded.
+            // Do not record the messages of topics named "later-…". Each has a scheduled message that becomes due a
+            // year after the release was recorded, and the topic's content changes at that time.
             if (!name.startsWith("later-")) {
                 topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
             }
@@ -171,7 +171,10 @@ final class Contents {
                         instant(partition.getCommittedAt()));
     }
 
-    /** Reading a producer's sequence numbers requires opening its stream, which increments its epoch. */
+    /**
+     * Records the epoch and sequence numbers of each idempotent producer. The server reports them only when the
+     * producer opens a stream, so this method increments the epochs.
+     */
     private void addProducers(ManagedChannel channel) throws InterruptedException, StatusException, TimeoutException {
         for (StoredData.RecordedProducer producer : StoredData.PRODUCERS) {
             try (ProducerStream stream = new ProducerStream(channel, producer.topic(), producer.id())) {

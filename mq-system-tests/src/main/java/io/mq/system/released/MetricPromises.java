@@ -19,7 +19,7 @@ final class MetricPromises {
 
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
-    /** A histogram's samples have name suffixes, and each bucket has a label for its upper bound. */
+    /** Matches the suffix that a histogram's samples add to the metric name. */
     private static final Pattern PART = Pattern.compile("_(bucket|sum|count)$");
 
     private static final String BOUND = "le";

@@ -25,10 +25,11 @@ final class PagePromises {
     }
 
     /**
-     * Reads the rows whose first cell begins with the prefix.
+     * Reads the Markdown table rows whose first cell begins with the prefix. The first cell becomes a heading, and the
+     * other cells become lines such as {@code default 10s}.
      *
-     * @param columns a label for each column. The label is empty for a column to ignore, and for the first column,
-     *     which holds the row's name.
+     * @param columns the label for each column, such as {@code default}. Pass an empty label for the first column and
+     *     for columns to ignore.
      */
     private static Promises table(Path page, String prefix, String... columns) throws IOException {
         Promises promises = new Promises();

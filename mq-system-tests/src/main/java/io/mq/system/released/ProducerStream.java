@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A publish stream that queries the server's state of an idempotent producer. */
+/** A publish stream that is opened only to find out what the server remembers about an idempotent producer. */
 final class ProducerStream implements Closeable {
 
     private static final int TIMEOUT_SECONDS = 30;
@@ -45,7 +45,10 @@ final class ProducerStream implements Closeable {
         return ready;
     }
 
-    /** Resends the last sequence number of a partition. The original batch must have had one message. */
+    /**
+     * Sends a batch that repeats the producer's last sequence number in a partition. The server treats it as a
+     * duplicate and returns the original offset. The original batch must have had exactly one message.
+     */
     FrameResult repeatLast(PartitionSequence next) throws InterruptedException, StatusException, TimeoutException {
         RecordBatch batch = RecordBatch.of(List.of(new Record(Optional.empty(), ByteBuffer.allocate(0), List.of())));
         batch.stampProducer(producerId, ready.getProducerEpoch(), next.getNextSequence() - 1);

@@ -54,7 +54,7 @@ public final class Promises {
         return lines.keySet();
     }
 
-    /** Describes each line that is missing from {@code others}. Additional lines in {@code others} are allowed. */
+    /** Describes each line of this record that {@code others} lacks. Additional lines in {@code others} are allowed. */
     public List<String> brokenBy(Promises others) {
         List<String> broken = new ArrayList<>();
         lines.forEach((heading, promised) -> {

@@ -35,7 +35,7 @@ final class QueuesAndUsers {
 
     private QueuesAndUsers() {}
 
-    /** Creates a queue and a user for one run of the server. Runs are numbered from 0. */
+    /** Creates a queue and a user. {@code runNumber} is 0 before the server's restart and 1 after it. */
     static void write(String grpcAddress, String url, int runNumber) throws IOException, InterruptedException {
         String topic = "jobs-" + runNumber;
         String group = "workers-" + runNumber;
@@ -108,7 +108,10 @@ final class QueuesAndUsers {
         }
     }
 
-    /** Adds the data that was stored before and after the server's restart. */
+    /**
+     * Reads the queues and access control data through the REST API, and adds them to {@code found}. This covers the
+     * data written both before and after the server's restart.
+     */
     static void read(String url, Promises found) throws IOException, InterruptedException {
         List<String> requests = new ArrayList<>(List.of(
                 "GET /api/v1/access/users",

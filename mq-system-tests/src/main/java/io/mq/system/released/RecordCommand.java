@@ -48,7 +48,10 @@ public final class RecordCommand {
         }
     }
 
-    /** Uses small files and frequent retention, and takes a checkpoint only at a graceful stop. */
+    /**
+     * Returns server options with small files and frequent retention. The checkpoint interval is so long that only a
+     * graceful stop writes a checkpoint.
+     */
     private static ServerOptions small(ServerOptions options) {
         return options.with("mq.journal.file-bytes", "3MiB")
                 .with("mq.storage.segment-bytes", "64KiB")

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Runs a server on the data of a released version, and observes it through its public interfaces. The results are keyed
- * by the names of the files in which they are recorded.
+ * Starts a server on the data of a released version, and records how its APIs and commands respond. Results are
+ * returned as a map whose keys are the file names of the release's recording, such as {@code rest.txt}.
  */
 public final class ReleaseInspector {
 
@@ -38,7 +38,7 @@ public final class ReleaseInspector {
     private Consumer<ServerProcess> afterwards = server -> {};
 
     /**
-     * Creates an observer for one release.
+     * Creates an inspector for one release.
      *
      * @param recorded the directory with the data archives, and the requests and commands to run
      * @param work an empty directory for data
@@ -48,7 +48,7 @@ public final class ReleaseInspector {
         this.work = work;
     }
 
-    /** Sets an action to run on each server after it has been observed. */
+    /** Sets an action to run on each server after its responses have been recorded. */
     public ReleaseInspector then(Consumer<ServerProcess> more) {
         afterwards = more;
         return this;
@@ -59,7 +59,7 @@ public final class ReleaseInspector {
         return found;
     }
 
-    /** Observes a single node. */
+    /** Starts a single node on the release's data, and records its responses. */
     public Map<String, Promises> singleNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
@@ -77,7 +77,7 @@ public final class ReleaseInspector {
         }
     }
 
-    /** Starts the first node of a new cluster on data that a single node wrote, and observes that node. */
+    /** Starts the first node of a new cluster on data that a single node wrote, and records the data that it serves. */
     public Map<String, Promises> grownNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
@@ -86,7 +86,7 @@ public final class ReleaseInspector {
         }
     }
 
-    /** Observes a node whose data was written in a cluster. */
+    /** Starts a node on the data that the release wrote in a cluster, and records its responses. */
     public Map<String, Promises> clusterNode()
             throws IOException, InterruptedException, StatusException, TimeoutException {
         try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
@@ -122,13 +122,13 @@ public final class ReleaseInspector {
     private ServerOptions options(String archive, String directory) throws IOException {
         ServerOptions options = serverIn(directory);
         DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
-        // The recorded producers must not expire, however old the recording is.
+        // Keep idempotent producers for ten years, so that those in an old recording have not expired.
         return options.with("mq.producers.expiration", "3650d");
     }
 
     /**
-     * Disables authentication. With authentication a cluster needs certificates, and recorded certificates would
-     * expire. The node still stores its users.
+     * Disables authentication, although the node still stores its users. A cluster with authentication needs
+     * certificates, and certificates saved in a recording would eventually expire.
      */
     static ServerOptions withoutSignIn(ServerOptions options) {
         return options.with("mq.access.sign-in", "off");
@@ -152,7 +152,10 @@ public final class ReleaseInspector {
                         cluster);
     }
 
-    /** Waits for the readiness check, because a cluster node prints its ready message before a leader is elected. */
+    /**
+     * Waits until the node passes its readiness check. The "is ready" line on standard output is not enough, because a
+     * cluster node prints it before a leader is elected.
+     */
     private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
         HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
         if (health.statusCode() != 200) {
@@ -162,8 +165,9 @@ public final class ReleaseInspector {
     }
 
     /**
-     * Polls the metrics until they include the consumer time lag, which a node omits if sampling it takes too long. A
-     * timeout does not fail here, because the comparison with the recorded release reports the missing metric.
+     * Returns the metrics page. A node omits {@code mq_group_lag_seconds} when sampling it takes too long, so this
+     * method polls until that metric appears. After a timeout it returns the incomplete page, and the comparison with
+     * the release reports the missing metric.
      */
     private static String metrics(ServerProcess server) throws IOException, InterruptedException {
         return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"))

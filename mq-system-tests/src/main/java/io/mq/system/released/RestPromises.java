@@ -25,7 +25,10 @@ final class RestPromises {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    /** Enum-like values such as {@code FSYNCED} are part of the contract, so they are recorded too. */
+    /**
+     * Matches enum-like values such as {@code FSYNCED}. Clients rely on them, so the value is recorded and not only its
+     * type.
+     */
     private static final Pattern CONSTANT = Pattern.compile("[A-Z][A-Z_]+");
 
     private RestPromises() {}

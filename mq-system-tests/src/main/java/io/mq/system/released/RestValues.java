@@ -41,7 +41,10 @@ final class RestValues {
         found.add(credentials.isEmpty() ? request : request + " as " + credentials, lines);
     }
 
-    /** Counts a topic's messages, whether they are still scheduled or have become due since the recording. */
+    /**
+     * Returns a topic's scheduled messages plus its appended messages. This sum stays the same when a scheduled message
+     * becomes due.
+     */
     static long scheduledOrDue(String url, String topic) throws IOException, InterruptedException {
         JsonObject described = get(url + "/api/v1/topics/" + topic, "").getAsJsonObject();
         return Stream.of("scheduled", "messages")

@@ -33,7 +33,9 @@ final class StoredData implements Closeable {
 
     private static final String ORDERS = "orders";
 
-    /** Retention deletes the oldest segments of this topic in each run of the server. */
+    /**
+     * A topic with a small retention size, so that the recorded data includes a log whose oldest segments were deleted.
+     */
     private static final String TRIMMED = "trimmed";
 
     /**
@@ -73,7 +75,7 @@ final class StoredData implements Closeable {
         this.admin = client.admin();
     }
 
-    /** Adds the data for one run of the server. Runs are numbered from 0. */
+    /** Stores one set of data. {@code runNumber} is 0 before the server's restart and 1 after it. */
     void write(int runNumber) throws InterruptedException {
         admin.createTopic(ORDERS, PARTITIONS, ALL_SET).join();
         for (RecordedProducer producer : PRODUCERS.subList(0, runNumber + 1)) {
@@ -98,7 +100,7 @@ final class StoredData implements Closeable {
                         .withKey("customer " + i % 7)
                         .withHeader("producer", Long.toString(idempotent.id())));
             }
-            // The last batch of each partition has one message.
+            // End each partition with a batch of one message, as ProducerStream.repeatLast requires.
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.flush();
                 var unused =

@@ -46,7 +46,7 @@ class InsideTheServerIT {
     }
 
     @Test
-    void theBrokerIsInjectedAsItselfAndNotAsAProxy() {
+    void brokerIsInjectedWithoutAProxy() {
         assertThat(broker.getClass()).isEqualTo(Broker.class);
         assertThat(bean.broker()).isSameAs(broker);
     }
@@ -69,7 +69,7 @@ class InsideTheServerIT {
     }
 
     @Test
-    void theConfigurationIsTheOneThatTheServerWasStartedWith() {
+    void injectedConfigurationMatchesStartupOptions() {
         assertThat(configuration.isGiven(NodeSettings.DATA_DIR)).isTrue();
         assertThat(configuration.isGiven(RetentionSettings.RETENTION)).isFalse();
     }

@@ -23,7 +23,7 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
 
     private static final String TEST_RUNNER = "ArquillianServletRunnerEE9";
 
-    /** The server of the deployment that is being tested, for tests that use it from outside. */
+    /** The server that runs the current test's archive. Tests that run as clients get its addresses from here. */
     private static volatile ServerProcess current;
 
     private static volatile ServerOptions options;
@@ -42,7 +42,7 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
         return current;
     }
 
-    /** Sends the server kill -9, and starts it again with the same archive and data, on other ports. */
+    /** Kills the server with SIGKILL, and restarts it with the same archive and data. Its ports change. */
     static void killAndRestart() throws IOException {
         current.kill();
         current = ServerProcess.start(options);

@@ -77,7 +77,7 @@ class SmokeIT {
     }
 
     @Test
-    void whatIsPublishedOverGrpcIsReadOverGrpcAndHttp() throws Exception {
+    void messagePublishedOverGrpcIsReadableOverGrpcAndHttp() throws Exception {
         mq.createTopic(CreateTopicRequest.newBuilder().setName("outside").build());
         mq.publish(PublishRequest.newBuilder()
                 .setTopic("outside")
@@ -162,7 +162,7 @@ class SmokeIT {
     }
 
     @Test
-    void healthMetricsAndOpenApiAnswer() throws Exception {
+    void healthMetricsAndOpenApiEndpointsRespond() throws Exception {
         for (String path : new String[] {"/health/live", "/health/ready", "/health/started"}) {
             assertThat(get(path).statusCode()).as(path).isEqualTo(200);
             assertThat(get(path).body()).as(path).contains("mq-broker");
@@ -172,7 +172,7 @@ class SmokeIT {
     }
 
     @Test
-    void userOfAnIdentityStoreHasItsGroupsAsRoles() throws Exception {
+    void identityStoreGroupsBecomeUserRoles() throws Exception {
         // Test gRPC first. It is the harder case, because gRPC's threads have no Jakarta EE container context.
         Metadata carol = new Metadata();
         carol.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic("carol:right"));

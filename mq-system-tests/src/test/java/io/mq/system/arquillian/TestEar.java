@@ -12,7 +12,7 @@ import org.jboss.shrinkwrap.api.importer.ZipImporter;
 import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 
-/** The EAR as the build made it, with test classes added to its web application. */
+/** Loads the EAR that the build produced, and adds test classes to its web application. */
 final class TestEar {
 
     private static final String WAR = "/mq-web.war";

@@ -37,7 +37,7 @@ class DivergenceTest {
     }
 
     @Test
-    void sideLogsThatDifferAreFound() throws IOException {
+    void detectsDifferingSideLogs() throws IOException {
         write("a", "chaos-1/0.1", 1);
         write("b", "chaos-1/0.1", 1);
         assertThat(divergent()).isZero();
@@ -48,7 +48,7 @@ class DivergenceTest {
     }
 
     @Test
-    void sideLogMayBeMissingOnlyWhereItsMessagesCanHaveComeDue() throws IOException {
+    void missingSideLogIsAllowedOnlyIfItsMessagesMayBeDue() throws IOException {
         write("a", "chaos-1/0.1", 1);
         assertThat(divergent()).isZero();
 

@@ -32,7 +32,7 @@ abstract class BackupTests extends WithNode {
     }
 
     @Test
-    void deletedTopicComesBackWithMessagesPartitionsAndSettings() {
+    void restoreRecreatesMessagesPartitionsAndSettings() {
         run("topic create NAME -p 3 --retention 3d").ok();
         run("publish NAME -K: -H a=b", numbers(3000).replace("\n", ":text\n")).ok();
         run("publish NAME --encoding base64 -k gA== " + "/wAK".repeat(1000)).ok();
@@ -49,7 +49,7 @@ abstract class BackupTests extends WithNode {
 
     @ParameterizedTest
     @ValueSource(strings = {"--group", "--queue"})
-    void groupGoesOnAtItsMessageThoughOffsetsHaveChanged(String kind) {
+    void restoredGroupResumesAtSameMessageDespiteNewOffsets(String kind) {
         run("topic create NAME --ttl 1d").ok();
         run("publish NAME expired --ttl 1ms").ok();
         patiently().until(() -> run("message get NAME 0").status() == 1);
@@ -66,7 +66,7 @@ abstract class BackupTests extends WithNode {
     }
 
     @Test
-    void unsettledMessagesThatRetentionHasPassedAreSaved() {
+    void backupIncludesUnsettledMessagesPastRetention() {
         run("topic create NAME").ok();
         run("group create NAME --queue --topic NAME --backoff 1h --backoff-max 1h")
                 .ok();
@@ -96,12 +96,12 @@ abstract class BackupTests extends WithNode {
     }
 
     @Test
-    void cutOrChangedFileRestoresNothing() throws IOException {
+    void truncatedOrCorruptBackupRestoresNothing() throws IOException {
         topicWith(numbers(1000));
         run("backup save NAME file").ok();
         byte[] whole = Files.readAllBytes(file("file"));
         byte[] changed = whole.clone();
-        // The last eight bytes of gzip are its checksum and size.
+        // Corrupt the gzip checksum, which starts eight bytes before the end of the file.
         changed[whole.length - 8] ^= 1;
 
         for (byte[] damaged : List.of(
@@ -114,7 +114,7 @@ abstract class BackupTests extends WithNode {
     }
 
     @Test
-    void restoreThatTheNodeRefusesHalfWayLeavesNoTopic() throws IOException {
+    void failedRestoreDeletesThePartialTopic() throws IOException {
         Json message = Json.of("timestamp", Instant.EPOCH).with("payload", "small");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
             out.write(("{\"mqBackup\": 1, \"partitions\": 1}\n" + message + "\n").getBytes(UTF_8));

@@ -55,7 +55,7 @@ class CommandLineIT {
      * reference assume.
      */
     @Test
-    void examplesOfTheManualDoWhatItSays(@TempDir Path home) throws Exception {
+    void cliExamplesBehaveAsDocumented(@TempDir Path home) throws Exception {
         Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);
 
         assertThat(examples.run(Path.of("../docs/reference/cli.md"))).isGreaterThan(70);
@@ -91,7 +91,7 @@ class CommandLineIT {
         }
 
         @Test
-        void contextSignsInOverTlsForRestAndGrpc() throws IOException {
+        void contextAuthenticatesOverTlsForRestAndGrpc() throws IOException {
             String trust = " --server %s --ca '%s'"
                     .formatted(url, administrator.authorities().orElseThrow());
             mq = mq.with("MQ_SERVER", "");

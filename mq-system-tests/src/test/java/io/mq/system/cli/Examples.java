@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 
 /**
  * Runs the lines of a docs page that begin with {@code $}. Each must succeed and print the output shown below it, if
- * any. Times, rates, ids and {@code …} are wildcards. Later commands use the ids that were actually printed.
+ * any. Times, rates, ids and {@code …} in that output match any value. If a later command contains an id from the page,
+ * the id is replaced with the one that was actually printed.
  */
 final class Examples {
 
@@ -25,7 +26,10 @@ final class Examples {
     private static final Pattern REDIRECTED = Pattern.compile("mq (.*?)(?: ([<>]) ([\\w.]+))?");
     private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{16}\\b|\\b\\d+-\\d+\\.\\d+-\\d+\\b");
 
-    /** Matches the commands that need a cluster. The docs page says that a single node refuses them. */
+    /**
+     * Matches the commands that need a cluster. This test runs a single node, so it expects them to fail, as the docs
+     * page states.
+     */
     private static final Pattern FOR_CLUSTERS = Pattern.compile("mq cluster (drain|resume|transfer|remove) .*");
 
     private final TestShell mq;
@@ -67,8 +71,8 @@ final class Examples {
         if (shown.isEmpty()) {
             return;
         }
-        // The docs show output for the default address. This test sets MQ_SERVER, so remove the notice that the CLI
-        // prints about it.
+        // The CLI prints a notice when MQ_SERVER is set, as it is in this test. Remove the notice, because the docs use
+        // the default address and do not show it.
         String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
         assertThat(general(printed))
                 .as(line)

@@ -40,7 +40,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void argumentsAreMeantAsTheyAre() throws IOException {
+    void argumentsAreNotExpanded() throws IOException {
         String text = "@" + Files.writeString(file("private"), "content");
         run("topic create NAME").ok();
 
@@ -51,7 +51,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void hostileTextStaysTextOnATerminalAndUnchangedInAPipe() {
+    void controlCharactersAreEscapedOnTerminalButNotInPipe() {
         String payload = HOSTILE + "x".repeat(5_000_000);
         run("topic create NAME").ok();
         run(
@@ -88,7 +88,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void tailSaysWhereItsLookBackWasCutShort() {
+    void tailWarnsWhenOlderMessagesAreOmitted() {
         topicWith("old\n");
         run("publish NAME", "x".repeat(3_000_000)).ok();
 
@@ -97,7 +97,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void badLineLeavesAFileUnpublishedAndAPipePublishedUpToIt() throws IOException {
+    void invalidLineRejectsWholeFileButOnlyRestOfPipe() throws IOException {
         String lines = "{\"payload\": {\"id\": 1.50}}\r\n\r\n{\"paylaod\": 2}\r\n{\"payload\": 3}\r\n";
         Files.writeString(file("lines"), lines);
         run("topic create NAME").ok();
@@ -110,7 +110,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void refusedLineIsNamedAndTheOthersAreCounted() {
+    void publishReportsRejectedLineAndPublishedCount() {
         run("topic create NAME --message-bytes-max 100").ok();
 
         assertThat(run("publish NAME", "a\nb\n" + "c".repeat(2000) + "\n").failed(1))
@@ -120,7 +120,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void mistypedNameLeadsToTheRightOneAndMakesNothing() {
+    void mistypedNameFailsAndSuggestsClosestMatch() {
         run("topic create NAME").ok();
         run("group create NAME").ok();
 
@@ -145,7 +145,7 @@ abstract class MessageTests extends WithNode {
 
     @ParameterizedTest
     @ValueSource(strings = {"--group", "--queue"})
-    void groupMovesOnByExactlyWhatIsPrinted(String kind) {
+    void groupAdvancesOnlyPastPrintedMessages(String kind) {
         String consume = "consume NAME " + kind + " NAME ";
         run("topic create NAME").ok();
         assertThat(run(consume + "--exit").ok()).isEmpty();
@@ -160,7 +160,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void exitDoesNotWaitForMessagesThatNeverCome() {
+    void exitOptionDoesNotWaitForFilteredOrExpiredMessages() {
         run("topic create NAME -p 2 --ttl 1d").ok();
         run("publish NAME wanted -p 0 -H n=1").ok();
         run("publish NAME other -p 0").ok();
@@ -176,7 +176,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void exitStatusSettlesEachMessageOfAQueue() {
+    void execExitStatusDeterminesSettlement() {
         run("topic create NAME").ok();
         run("publish NAME -H trace-id=t", "0\n65\n3\n").ok();
         run("group create NAME --max-attempts 2 --backoff 100ms").ok();
@@ -197,7 +197,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void mistypedCommandCostsNoAttempt() {
+    void missingExecCommandDoesNotCountAsAttempt() {
         topicWith("a\n");
 
         assertThat(run("consume NAME -g NAME --exec './missing 2>/dev/null'").failed(1))
@@ -206,7 +206,7 @@ abstract class MessageTests extends WithNode {
     }
 
     @Test
-    void logGroupStaysAtTheMessageThatFails() {
+    void logGroupDoesNotCommitFailedMessage() {
         topicWith("0\n7\n0\n");
         run("group create NAME").ok();
 

@@ -29,8 +29,8 @@ abstract class ProcessTests extends WithNode {
     }
 
     /**
-     * Installs an mq script that restores default signal handling. A build that runs in the background ignores SIGINT
-     * or SIGHUP, and the CLI process would otherwise ignore them too.
+     * Installs an {@code mq} script that runs the CLI with default signal handling. A build that runs in the background
+     * may ignore SIGINT or SIGHUP, and the CLI process would otherwise inherit that.
      */
     @BeforeEach
     void install() throws IOException {
@@ -84,7 +84,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void readerThatLeavesEndsItQuietly() throws IOException {
+    void consumeExitsSilentlyOnBrokenPipe() throws IOException {
         topicWith(numbers(200_000));
 
         assertThat(ends(bash("mq consume NAME | head -1 > out"), 141)).isEmpty();
@@ -92,7 +92,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void whatABrokenPipeOrFullDiskDoesNotTakeStaysWithItsGroup() throws IOException {
+    void messageStaysUnconsumedAfterBrokenPipeOrFullDisk() throws IOException {
         topicWith("a\n");
         Process unread = bash("read go; exec mq consume NAME --queue NAME");
         unread.getInputStream().close();
@@ -105,7 +105,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void ctrlCPublishesNoHalfLineAndSaysHowFarItCame() throws IOException {
+    void ctrlCDropsPartialLineAndReportsLastPublishedLine() throws IOException {
         run("topic create NAME").ok();
         Process publish = bash("exec mq publish NAME");
         type(publish, "a\nb\nhalf a li");
@@ -143,7 +143,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void closedTerminalEndsItWithWhatItHasShownCommitted() throws IOException {
+    void closingTerminalCommitsPrintedMessagesAndExits() throws IOException {
         topicWith("red \033[31m\n");
         Process terminal = bash("exec script -qc 'exec mq consume NAME -g NAME 2> said' /dev/null > screen");
         awaitIn("screen", "red \\u001b[31m");
@@ -156,7 +156,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void bashCompletesATopicBehindAnAddress() throws IOException {
+    void bashCompletesTopicAfterServerOption() throws IOException {
         run("topic create NAME-whole").ok();
         Files.writeString(file("mq.bash"), run("completion bash").ok());
 
@@ -169,7 +169,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void tableComesFromTheClassArchiveAndWithoutGrpc() throws IOException {
+    void topicListUsesClassArchiveAndLoadsNoGrpcClasses() throws IOException {
         ends(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
 
         ends(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
@@ -181,7 +181,7 @@ abstract class ProcessTests extends WithNode {
     }
 
     @Test
-    void jarOfTheServerHasTheSameCommands() throws IOException {
+    void serverJarRunsCliCommands() throws IOException {
         run("topic create NAME").ok();
 
         ends(

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test the node of {@link CommandLineIT}, a home directory, and a unique name for its topic and group. */
+/**
+ * Base class of the CLI tests that use the node started by {@link CommandLineIT}. Each test gets its own home
+ * directory, and a unique name for its topic and group.
+ */
 abstract class WithNode {
 
     final String url;

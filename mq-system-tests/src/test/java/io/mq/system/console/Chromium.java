@@ -14,7 +14,10 @@ import org.openqa.selenium.chrome.ChromeOptions;
 /** Starts the installed Chromium with an empty profile and no access to other hosts. */
 final class Chromium {
 
-    /** Selenium warns if it has no DevTools classes for this Chromium version, but the tests do not use them. */
+    /**
+     * Selenium's logger, whose warnings are turned off. Selenium warns if it lacks DevTools classes for the installed
+     * Chromium version, but these tests do not need those classes.
+     */
     private static final Logger SELENIUM = Logger.getLogger("org.openqa.selenium");
 
     private Chromium() {}
@@ -37,9 +40,9 @@ final class Chromium {
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
         }
-        // The prompt to save a password would take the keyboard focus.
+        // Disable the prompt to save a password, because it would take the keyboard focus.
         options.setExperimentalOption("prefs", Map.of("credentials_enable_service", false));
-        // A secured node's certificate is signed by its own CA.
+        // Accept any certificate, because Chromium does not know the CA that signed a secured test node's certificate.
         options.setAcceptInsecureCerts(true);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(onPath("chromedriver"))

@@ -7,14 +7,16 @@ import static org.openqa.selenium.Keys.ESCAPE;
 import io.mq.testkit.process.Login;
 import java.io.IOException;
 
-/** The console tests that need a cluster. A test that already runs a cluster calls them. */
+/**
+ * The console tests that need a cluster. {@code ClusterIT} calls them on its cluster, which saves starting another one.
+ */
 public final class ClusterWalk {
 
     private ClusterWalk() {}
 
     /**
-     * Drains and resumes a node through the console that this node serves. The cluster must have three nodes and allow
-     * anonymous access.
+     * Opens the console of a node, and uses it to drain and resume that same node. The cluster must have three nodes
+     * and allow anonymous access.
      */
     public static void drainAndResume(String url, String nodeId) throws IOException {
         Api api = new Api(url, Login.NONE);
@@ -27,7 +29,8 @@ public final class ClusterWalk {
             browser.confirm("Drain").sees(nodeId + " Drained Leads 0 shards").checkOnEachScreen("cluster-of-three");
             assertThat(api.get("cluster").toString()).containsOnlyOnce("\"draining\":true");
 
-            // A drained node is not the leader, so it forwards this request, including the browser's origin headers.
+            // Create a topic to test forwarding. The drained node is not the leader, so it must forward the request,
+            // including the browser's origin headers.
             browser.press("Topics")
                     .press("Create topic")
                     .fill("Name", "passed-on")
@@ -47,7 +50,10 @@ public final class ClusterWalk {
         browser.confirm("Move").sees(successor + " Ready Leads 1 shard");
     }
 
-    /** Cancels both dialogs, because the calling test still needs all three nodes. */
+    /**
+     * Checks the dialogs for adding and removing a node. Both are cancelled, because the calling test still needs all
+     * three nodes.
+     */
     private static void lookAtAddAndRemove(Browser browser, String nodeId) throws IOException {
         browser.use(ScreenProfile.NARROW_DARK)
                 .press("Add node")

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /**
- * Measures how fast the console's first page loads, and how much load the console puts on a node with the production
- * JVM options. This test runs only when selected by name; see docs/how-to/use-the-console.md.
+ * Measures how fast the console's first page loads, and how much CPU and heap an open console costs the node. The node
+ * runs with the production JVM options. This test runs only when selected by name; see docs/how-to/use-the-console.md.
  */
 class ConsoleFigures {
 
@@ -29,7 +29,7 @@ class ConsoleFigures {
     private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("mq.figures.seconds", 30));
     private static final int LOADS = 7;
 
-    /** The number of concurrent requests, which share their fsyncs. */
+    /** The number of threads that create the test data. Concurrent requests are faster, because they share fsyncs. */
     private static final int FILLERS = 16;
 
     @Test

@@ -114,7 +114,7 @@ class ConsoleIT {
         "access/users, root admin",
         "access/tokens, console root"
     })
-    void pageIsAtItsAddressAndAccessibleOnEachScreen(String address, String text) throws IOException {
+    void pageOpensByUrlAndIsAccessibleOnEachScreen(String address, String text) throws IOException {
         browser.open(address)
                 .sees(text)
                 .checkOnEachScreen(address.replaceAll("\\?.*", "").replace('/', '-'));
@@ -148,7 +148,7 @@ class ConsoleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
-    void groupMovesInAllItsTopicsOnlyAfterADryRun(ScreenProfile screen) throws IOException {
+    void seekShowsDryRunBeforeMovingGroupInAllTopics(ScreenProfile screen) throws IOException {
         String group = "sought-" + screen;
         api.createTopic(group);
         api.publish(group, "one", "two");
@@ -216,7 +216,7 @@ class ConsoleIT {
     }
 
     @Test
-    void tailShowsWhatMatchesAndLosesNothingInAPause() {
+    void tailFiltersMessagesAndMissesNoneWhilePaused() {
         api.createTopic("logs");
         browser.open("topics/logs/tail?text=error").sees("Live");
         api.publish("logs", "info one", "error two");
@@ -226,11 +226,11 @@ class ConsoleIT {
     }
 
     @Test
-    void tailThatIsCutShortLeadsToTheSearch() throws IOException {
+    void truncatedTailLinksToSearch() throws IOException {
         api.createTopic("haystack");
         api.publish("haystack", "old needle");
-        // Several limits can cut a request short. Exceed the 2 MiB limit on the result size, which is the quickest to
-        // reach.
+        // Make the server stop reading before it reaches the old message. Several limits can cause that, and the 2 MiB
+        // limit on the result size is the quickest to exceed.
         Map<String, String> headers = Map.of("hay", "x".repeat(2_200_000));
         api.call(
                 "POST",
@@ -252,7 +252,7 @@ class ConsoleIT {
     }
 
     @Test
-    void groupShowsItsMemberAndItsSettingsAreChanged() throws IOException {
+    void groupPageListsMembersAndEditsSettings() throws IOException {
         api.createTopic("idle");
         ManagedChannel channel = admin.channel(server.grpcAddress()).build();
         try {
@@ -283,7 +283,7 @@ class ConsoleIT {
     }
 
     @Test
-    void keysLeadEverywhere() throws IOException {
+    void keyboardShortcutsNavigateAndSearch() throws IOException {
         browser.open("cluster")
                 .press("Keys")
                 .sees("g then t")
@@ -299,7 +299,7 @@ class ConsoleIT {
     }
 
     @Test
-    void settingsAreChangedAndOnlyTheTypedNameDeletes() {
+    void topicSettingsAreEditableAndDeletionRequiresTypingTheName() {
         api.createTopic("doomed");
         browser.open("topics/doomed/settings")
                 .press("Edit settings")
@@ -317,7 +317,7 @@ class ConsoleIT {
     }
 
     @Test
-    void hostileTextStaysTextOnThePageAndInAnExport() throws IOException {
+    void markupAndControlCharactersAreInertOnPageAndInExport() throws IOException {
         api.createTopic("hostile");
         api.call(
                 "POST",
@@ -368,7 +368,7 @@ class ConsoleIT {
     }
 
     @Test
-    void userIsOfferedOnlyWhatRulesAllowUntilTheySignOut() throws IOException {
+    void userSeesOnlyPermittedControlsAndSignOutRevokesToken() throws IOException {
         api.createTopic("inbox");
         browser.open("access/users").press("Add user").fill("Name", "vera").fill("Password", PASSWORD);
         browser.fill("Roles", "viewer")
@@ -411,14 +411,14 @@ class ConsoleIT {
     }
 
     @Test
-    void browserRefusesToMakeMarkupOfText() {
+    void trustedTypesBlockInnerHtmlAssignment() {
         assertThatThrownBy(() -> browser.run("document.body.innerHTML = arguments[0]", MARKUP))
                 .hasMessageContaining("TrustedHTML");
         eventually(() -> assertThat(browser.errors()).isNotEmpty());
     }
 
     @Test
-    void filesComeCompressedUnderAStrictPolicyAndOnlyOnce() {
+    void staticFilesUseGzipEtagsAndStrictContentSecurityPolicy() {
         HttpHeaders page =
                 stranger.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
         assertThat(page.firstValue("Content-Encoding")).hasValue("gzip");
@@ -443,7 +443,7 @@ class ConsoleIT {
         "/console/../api/v1/topics, 401",
         "/api/v1/overview, 401"
     })
-    void strangersGetTheFilesAndNothingElse(String path, int status) {
+    void anonymousUsersGetOnlyStaticFiles(String path, int status) {
         assertThat(stranger.send("GET", path, "").statusCode()).isEqualTo(status);
     }
 
@@ -456,7 +456,7 @@ class ConsoleIT {
         "GET, cross-site, document, 200",
         "GET, none, document, 200"
     })
-    void otherSitesMayOnlyLinkHere(String method, String site, String destination, int status) {
+    void crossSiteRequestsAreRejectedExceptNavigation(String method, String site, String destination, int status) {
         HttpResponse<String> answer = api.send(
                 method, "/api/v1/topics/orders/messages", "", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination);
 

@@ -34,7 +34,7 @@ public final class Cluster implements Closeable {
     public enum Feature {
         /** Each node's data is on a {@link SmallDisk}. */
         DISKS,
-        /** Spends half a minute on a {@link ClassArchive}, which speeds up every later start. */
+        /** Records a {@link ClassArchive} first. This takes half a minute, but speeds up every later node start. */
         QUICK_STARTS,
         /** All connections use TLS, and clients must authenticate. */
         SECURITY
@@ -47,7 +47,7 @@ public final class Cluster implements Closeable {
     /**
      * Launches all nodes with empty data directories.
      *
-     * @param options the common options; each node gets a subdirectory of their directory
+     * @param options the options for all nodes; each node works in its own subdirectory of {@code options.directory()}
      * @param network is closed with the cluster
      * @param count the number of nodes; 1 launches a single node without clustering
      */
@@ -100,8 +100,8 @@ public final class Cluster implements Closeable {
     }
 
     /**
-     * Records the class data sharing archive by running a one-node cluster, which loads the classes that a larger
-     * cluster needs.
+     * Records a class data sharing (CDS) archive, and returns options that use it. The recording runs a one-node
+     * cluster, so that the archive includes the clustering classes.
      */
     private static ServerOptions recorded(ServerOptions options) throws IOException, InterruptedException {
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
@@ -119,7 +119,10 @@ public final class Cluster implements Closeable {
                         cluster));
     }
 
-    /** Secures all nodes. The first creates the CAs in {@code authority}, and the others use them. */
+    /**
+     * Runs {@code mq secure} for each node. The run for the first node creates the CAs in the directory
+     * {@code authority}, and the other runs reuse them.
+     */
     private void secure(Path authority) throws IOException {
         for (Node node : nodes) {
             Login made = node.secure(node.number() == 0 ? "--new-authority" : "--authority", authority);

@@ -47,7 +47,7 @@ public final class LoopbackNetwork implements Network {
 
     @Override
     public void repair() {
-        // No fault can have been injected.
+        // There is nothing to repair, because this network supports no faults.
     }
 
     @Override

@@ -9,15 +9,18 @@ import java.util.List;
  * Runs each node in its own network namespace. A bridge connects the nodes and the clients. Requires Linux, root and
  * {@code ip}. All namespace and bridge names include this process's id.
  *
- * <p>Packets are dropped by sending them to an unused MAC address. The loss is silent, as with a cut cable, whereas a
- * rejecting route would notify the sender at once.
+ * <p>To drop packets, this class sends them to an unused MAC address. They are then lost silently, as with a cut cable.
+ * Rejecting them with a route would be less realistic, because the sender would get an error at once.
  */
 public final class NamespaceNetwork implements Network {
 
     private static final String UNUSED_MAC = "02:00:00:00:00:01";
     private static final int BRIDGE_HOST = 254;
 
-    /** The subnet's second and third octets are derived from the process id, so that parallel runs do not collide. */
+    /**
+     * The lowest value of x in the subnet 10.x.y.0/24. Both x and y are derived from the process id, so that parallel
+     * runs do not collide.
+     */
     private static final int SECOND_NUMBER_FROM = 64;
 
     /**

@@ -78,7 +78,8 @@ public final class Node {
     /**
      * Enables TLS and authentication from the next start.
      *
-     * @param option the {@code mq secure} option that takes the CA directory
+     * @param option {@code --new-authority} to create the CAs in the directory, or {@code --authority} to use existing
+     *     ones
      * @return the administrator's login, if an administrator was created
      */
     Login secure(String option, Path directory) throws IOException {
@@ -133,7 +134,10 @@ public final class Node {
         return status.get();
     }
 
-    /** Deletes all data of a stopped node. A secured node gets new certificates, as it would from an operator. */
+    /**
+     * Deletes all data of a stopped node. That includes the certificates of a secured node, so this method issues new
+     * ones, as an operator would.
+     */
     public void loseData() throws IOException {
         List<Path> deepestFirst;
         try (Stream<Path> paths = Files.walk(dataDirectory())) {

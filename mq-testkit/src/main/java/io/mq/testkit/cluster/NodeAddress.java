@@ -13,7 +13,10 @@ import java.io.IOException;
  */
 record NodeAddress(String id, String grpc, String http, String cluster) {
 
-    /** Chooses ports that are free on this machine, and therefore also in a new namespace. */
+    /**
+     * Chooses a node's addresses. The ports are free on this machine, so they work both on loopback and in a new
+     * network namespace.
+     */
     static NodeAddress choose(int number, String host) throws IOException {
         return new NodeAddress(
                 "n" + (number + 1),

@@ -15,7 +15,10 @@ final class RolesInLogs {
      */
     private static final Pattern LEADS = Pattern.compile("Shard 0, term (\\d+): (\\S+)\\.[^.\\s]+ leads");
 
-    /** The first member of a JGroups view is the coordinator. */
+    /**
+     * Matches the log line with a JGroups membership view. Captures the view's number and its first member, which is
+     * the cluster coordinator.
+     */
     private static final Pattern VIEW =
             Pattern.compile("Nodes that are there: (?:MergeView::)?\\[[^|\\s]+\\|(\\d+)] \\(\\d+\\) \\[([^],\\s]+)");
 
@@ -26,12 +29,15 @@ final class RolesInLogs {
         return latest(LEADS, logs);
     }
 
-    /** Returns the id of the first node in the latest logged view. */
+    /** Returns the node id of the cluster coordinator, according to the latest logged membership view. */
     static Optional<String> coordinator(Stream<String> logs) {
         return latest(VIEW, logs);
     }
 
-    /** Returns the node id (group 2) of the match with the highest number (group 1). */
+    /**
+     * Finds the most recent match in the logs, and returns its node id. The pattern must capture a term or view number
+     * in group 1, and the node id in group 2.
+     */
     private static Optional<String> latest(Pattern pattern, Stream<String> logs) {
         return logs.flatMap(log -> pattern.matcher(log).results())
                 .max(Comparator.comparingLong(RolesInLogs::number))

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  */
 public final class SmallDisk implements Closeable {
 
-    /** The size of the sparse image, which is far more than a node stores in a long run. */
+    /** The size of the file system's sparse image file. It is far more than a node stores even in a long run. */
     private static final long BYTES = 6L << 30;
 
     /** The smallest allocation that is tried when the disk is filled. */
@@ -81,7 +81,7 @@ public final class SmallDisk implements Closeable {
         Files.deleteIfExists(at.resolve("filler"));
     }
 
-    /** Unmounts the file system. Nothing may use it any more. */
+    /** Unmounts the file system and deletes its image. The file system must no longer be in use. */
     @Override
     public void close() throws IOException {
         Programs.run("umount -l " + at);

@@ -22,7 +22,7 @@ public final class AtExit implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is already shutting down, so the hook runs.
+            // The JVM is already shutting down, so the hook can no longer be removed and will run.
         }
     }
 }

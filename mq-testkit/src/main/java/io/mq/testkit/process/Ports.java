@@ -16,10 +16,10 @@ import java.util.stream.IntStream;
  */
 public final class Ports {
 
-    /** The range starts above the ports that the unit tests use. */
+    /** The start of the port range that this class chooses from. Unit tests use lower ports. */
     private static final int FIRST = 30_001;
 
-    /** The range ends below the system's ephemeral ports. */
+    /** The end of the port range, which is below the operating system's ephemeral ports. */
     private static final int LAST = 32_760;
 
     /**
@@ -30,7 +30,7 @@ public final class Ports {
 
     private static final int ATTEMPTS_MAX = 10_000;
 
-    /** Guarded by the class. */
+    /** The UDP sockets that mark ports as reserved, oldest first. Guarded by the lock of {@code Ports.class}. */
     private static final Deque<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 
     private Ports() {}

@@ -29,24 +29,34 @@ public record ServerOptions(
 
     private static final String JAR_PROPERTY = "mq.system.server-jar";
 
-    /** The system property with the JVM options of {@code ./mq server}. Its value may end with an {@code @file}. */
+    /**
+     * The system property that holds the JVM options of {@code ./mq server}. The last option may be a Java argument
+     * file ({@code @file}).
+     */
     private static final String SHIPPED_PROPERTY = "mq.system.server-jvm";
 
-    /** Tests must pass on the smallest heap that mq supports, regardless of the machine's memory. */
+    /**
+     * The JVM options for the smallest heap that mq supports. Tests must pass with this heap, however much memory the
+     * machine has.
+     */
     private static final List<String> SMALL_HEAP =
             List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
 
-    /** These options cut the CPU time of startup to a third. Most tests do not depend on throughput or memory use. */
+    /**
+     * JVM options that cut the CPU time of startup to a third. They cost throughput and memory, which most tests do not
+     * depend on.
+     */
     private static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
-            // The option above would otherwise shrink the code cache to 48 MB.
+            // Keep the normal code cache size. TieredStopAtLevel=1 would shrink it to 48 MB.
             "-XX:ReservedCodeCacheSize=240m",
             // Compile methods later than usual. Most startup code runs too rarely for compilation to pay off.
             "-XX:Tier3InvocationThreshold=800",
             "-XX:Tier3MinInvocationThreshold=400",
             "-XX:Tier3CompileThreshold=4000",
             "-XX:Tier3BackEdgeThreshold=10000",
-            // Enlarge the JVM's symbol table, because startup defines far more symbols than the default size suits.
+            // Enlarge the JVM's symbol table, because the default is far too small for the classes that the server
+            // loads.
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:SymbolTableSize=1048576",
             "-XX:InitialHeapSize=192m",
@@ -74,8 +84,8 @@ public record ServerOptions(
     }
 
     /**
-     * Adds the small heap settings if the options end with the default JVM options file. Custom options, such as
-     * MQ_JAVA_OPTS, replace that file and are left unchanged.
+     * Appends {@code SMALL_HEAP} to the default JVM options, which are recognized by ending with an argument file.
+     * Options that the user chose, for example with MQ_JAVA_OPTS, are returned unchanged.
      */
     private static Stream<String> onSmallHeap(List<String> options) {
         boolean hasFile = options.get(options.size() - 1).startsWith("@");
@@ -85,7 +95,7 @@ public record ServerOptions(
     private static List<String> shipped() {
         String options = System.getProperty(SHIPPED_PROPERTY, "-Xmx256m -XX:+UseSerialGC")
                 .trim();
-        // An @file comes last, and is the only option that may contain spaces.
+        // Split the options at spaces, except for a trailing argument file (@file), whose path may contain spaces.
         int at = options.indexOf('@');
         boolean isFile = at >= 0 && Files.exists(Path.of(options.substring(at + 1)));
         Stream<String> words =
@@ -126,7 +136,10 @@ public record ServerOptions(
         return new ServerOptions(jar, other.toAbsolutePath(), settings, arguments, jvm, launcher);
     }
 
-    /** Starts the server through a launcher, which must exec the JVM so that signals reach the server. */
+    /**
+     * Puts a command prefix, such as {@code ip netns exec NAME}, before the java command. The prefix must exec the JVM
+     * instead of forking it, so that signals reach the server.
+     */
     public ServerOptions launchedBy(List<String> words) {
         return new ServerOptions(jar, directory, settings, arguments, jvm, List.copyOf(words));
     }

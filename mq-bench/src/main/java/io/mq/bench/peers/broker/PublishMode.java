@@ -6,8 +6,8 @@ public enum PublishMode {
     BATCHED,
 
     /**
-     * The mode for queue workloads. Some brokers deliver only whole batches to workers. For those brokers, each batch
-     * holds about {@link QueueClient#PREFETCH} messages of 100 B.
+     * The mode for queue workloads. Some brokers, such as Kafka, deliver only whole batches to workers. For those
+     * brokers, a batch is limited to what one worker prefetches: about {@link QueueClient#PREFETCH} messages of 100 B.
      */
     JOBS,
     /** Sends each message separately, with at most {@link #SINGLES_IN_FLIGHT} unacknowledged. */

@@ -109,7 +109,7 @@ final class BarChart {
 
     private void bar(Bar bar, double max, int x, int y) {
         String side = bar.isOwn() ? "own" : "other";
-        // Color only mq's label, because the gray of the other bars is too faint for text.
+        // Only mq's label takes the color of its bar. The other bars are gray, which is too faint for text.
         String textSide = bar.isOwn() ? " own" : "";
         double width = Math.max(BAR_WIDTH_MIN, bar.value() / max * BAR_WIDTH_MAX);
         int left = x + LABEL_WIDTH;

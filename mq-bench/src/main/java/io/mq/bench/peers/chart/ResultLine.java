@@ -63,7 +63,7 @@ record ResultLine(
                 return json.getAsJsonObject();
             }
         } catch (JsonSyntaxException e) {
-            // The code below reports this error with the same message as for JSON that is not an object.
+            // Not valid JSON. Fall through to the exception below.
         }
         throw new JsonParseException("expected a JSON object");
     }
@@ -100,7 +100,7 @@ record ResultLine(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // The code below reports this error with the same message as for a number that is out of range.
+            // Not a number. Fall through to the exception below.
         }
         throw new JsonParseException("'value' is %s and should be a number above 0".formatted(json.get("value")));
     }

@@ -35,7 +35,8 @@ final class KafkaServer {
         }
         settings.put("share.coordinator.state.topic.replication.factor", Integer.toString(topology.nodes()));
         settings.put("share.coordinator.state.topic.min.isr", topology.isCluster() ? "2" : "1");
-        // Kafka's maximum. With the default of 2000, four workers would hold all of a partition's record locks.
+        // Raise the limit on unacknowledged records per partition to Kafka's maximum. With the default of 2000, four
+        // workers with 500 records each would leave none for the other workers.
         settings.put("group.share.partition.max.record.locks", "10000");
         settings.put("group.share.max.partition.max.record.locks", "10000");
         // Workers get their assignments through heartbeats. A short interval ensures that all workers are active when

@@ -14,8 +14,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class KafkaSettings {
 
     /**
-     * The consumer settings need no tuning. The consumer reads a backlog, so every fetch already returns the default
-     * maximum size.
+     * The consumer settings. Fetch sizes are not tuned, because the consumer reads a backlog, so every fetch is already
+     * full.
      */
     static final Map<String, String> CONSUMER = Map.of("enable.auto.commit", "false");
 
@@ -55,7 +55,8 @@ final class KafkaSettings {
             // The value from the benchmark by Kafka's authors: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
             settings.put("buffer.memory", "67108864");
         } else if (mode == PublishMode.JOBS) {
-            // Limit the batch size, because a share consumer acquires whole batches even beyond max.poll.records.
+            // Limit a batch to the number of messages that a worker should prefetch. A share consumer always acquires
+            // whole batches, even if that exceeds max.poll.records.
             settings.put("batch.size", Integer.toString(QueueClient.PREFETCH * JOB_BYTES));
             settings.put("linger.ms", "10");
         } else {

@@ -41,7 +41,10 @@ final class QueueWorkers implements Closeable {
         allThere.countDown();
     }
 
-    /** Closes all clients in parallel, because workers that are still running would slow down the shutdown. */
+    /**
+     * Closes all clients in parallel. If they were closed one by one, the remaining workers would keep running and slow
+     * down the shutdown.
+     */
     @Override
     public void close() {
         clients.stream()

@@ -11,7 +11,9 @@ final class NatsExecutable {
 
     private static final String NAME = "nats-server";
 
-    /** Debian installs nats-server in this directory, which is only on root's PATH. */
+    /**
+     * Debian installs nats-server in this directory. It is searched explicitly, because only root has it on the PATH.
+     */
     private static final String DEBIAN = "/usr/sbin";
 
     private NatsExecutable() {}

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Publishes asynchronously to JetStream. It limits the messages in flight, because the Java client does not. */
 final class NatsPublisher implements Publisher {
 
-    /** Long enough to outlast a stall of a slow disk. */
+    /** How long to wait for an acknowledgement. This is longer than a slow disk stalls. */
     private static final Duration ACKNOWLEDGEMENT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String subject;

@@ -66,8 +66,8 @@ final class NatsServer {
     }
 
     /**
-     * Waits until a stream can be created. Nodes accept connections before they have formed a cluster and elected a
-     * leader.
+     * Waits until JetStream works, by retrying to create a stream. An open port is not enough, because nodes accept
+     * connections before they have formed a cluster and elected a leader.
      */
     private static void awaitJetStream(List<String> addresses) throws IOException {
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();

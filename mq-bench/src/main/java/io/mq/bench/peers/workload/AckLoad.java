@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Measures broker-confirmed acks per second, using workers that share a backlog and only acknowledge messages. If the
- * backlog runs out before the measurement ends, a new group reads it again.
+ * Measures how many acks per second the broker confirms. A group of workers reads a backlog and acks each message
+ * without processing it. If the backlog runs out before the measurement ends, a new group reads it again.
  */
 final class AckLoad implements Load {
 

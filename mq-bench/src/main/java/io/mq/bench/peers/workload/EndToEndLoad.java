@@ -13,8 +13,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures publish-to-delivery latency at a fixed rate. Latency is measured from each message's scheduled send time
- * instead of its actual send time, which avoids coordinated omission.
+ * Measures publish-to-delivery latency at a fixed rate. Latency is measured from the time when a message should have
+ * been sent. A stall that delays sending therefore counts as latency, which avoids coordinated omission.
  */
 class EndToEndLoad implements Load {
 
@@ -60,7 +60,8 @@ class EndToEndLoad implements Load {
     }
 
     /**
-     * Returns the number of probe messages that {@link #consume} publishes, which are excluded from the measurement.
+     * Returns how many messages {@link #consume} publishes to check that the consumer is ready. These messages are not
+     * measured.
      */
     int probes() {
         return 0;

@@ -2,7 +2,10 @@ package io.mq.bench.peers.workload;
 
 import java.time.Duration;
 
-/** Computes a rate from sample intervals that need not be contiguous. The first samples are discarded as warm-up. */
+/**
+ * Computes a rate from samples, each of which is an event count and a duration. Time between samples is ignored. The
+ * first samples are discarded as warm-up.
+ */
 final class SampledRate {
 
     private final long nanosMin;

@@ -26,7 +26,7 @@ class CleanupStackTest {
     }
 
     @Test
-    void moreMayComeAfterARelease() throws IOException {
+    void acceptsNewResourcesAfterRelease() throws IOException {
         cleanup.release();
         cleanup.own(() -> named("next"));
         cleanup.close();
@@ -35,7 +35,7 @@ class CleanupStackTest {
     }
 
     @Test
-    void nothingIsMadeAfterTheEnd() throws IOException {
+    void rejectsNewResourcesAfterClose() throws IOException {
         cleanup.close();
 
         assertThatIOException().isThrownBy(() -> cleanup.own(() -> named("late")));
@@ -43,7 +43,7 @@ class CleanupStackTest {
     }
 
     @Test
-    void aFailureDoesNotKeepTheOthersOpen() throws IOException {
+    void closesRemainingResourcesAfterAFailure() throws IOException {
         cleanup.own(() -> named("directory"));
         cleanup.own(() -> () -> {
             throw new IOException("stuck");

@@ -94,7 +94,7 @@ class PeersChartTest {
     }
 
     @Test
-    void latencyIsNamedByItsFigureAndLessIsBetter() throws Exception {
+    void latencyPanelShowsPercentileAndThatLessIsBetter() throws Exception {
         String svg = PeersChart.of(
                 List.of(
                         "{\"workload\": \"e2e-1000\", \"broker\": \"mq\", \"durability\": \"fsync\", \"unit\": \"ms\", \"value\": 1.510, \"figure\": \"p99\", \"p50\": 0.430}"));
@@ -103,7 +103,7 @@ class PeersChartTest {
     }
 
     @Test
-    void theTitleOfAClusterNamesItsNodes() throws Exception {
+    void clusterChartTitleIncludesNodeCount() throws Exception {
         String svg = PeersChart.of(List.of(
                 line("publish-100B", "mq", 2).replace("\"durability\"", "\"nodes\": 3, \"durability\""),
                 line("publish-100B", "kafka", 1).replace("\"durability\"", "\"nodes\": 3, \"durability\"")));
@@ -112,7 +112,7 @@ class PeersChartTest {
     }
 
     @Test
-    void panelsAndNotesLieWithinThePicture() throws Exception {
+    void panelsAndFootnotesFitInTheImage() throws Exception {
         List<String> lines = Stream.of("publish-100B", "publish-1KiB", "consume-100B")
                 .flatMap(workload -> Stream.of(line(workload, "mq", 1), line(workload, "kafka-fsync", 3)))
                 .toList();
@@ -139,7 +139,7 @@ class PeersChartTest {
     }
 
     @Test
-    void numbersHaveAPointInEveryLocale() throws Exception {
+    void numbersUseADecimalPointInEveryLocale() throws Exception {
         Locale.setDefault(Locale.GERMANY);
 
         String svg = PeersChart.of(List.of(line("publish-100B", "mq", 2), line("publish-100B", "kafka", 3)));
@@ -149,7 +149,7 @@ class PeersChartTest {
     }
 
     @Test
-    void nothingIsLoadedFromElsewhereAndNothingRuns() throws IOException {
+    void svgHasNoScriptsOrExternalResources() throws IOException {
         String svg = PeersChart.of(List.of(line("publish-100B", "mq", 1)));
 
         assertThat(svg.replace("http://www.w3.org/2000/svg", ""))
@@ -170,7 +170,7 @@ class PeersChartTest {
                 "{\"workload\": \"publish-100B\", \"broker\": \"mq\", \"durability\": \"d\", \"unit\": \"u\", \"value\": 0} | 'value' is 0 and should be a number above 0",
                 "{\"workload\": \"publish-100B\", \"broker\": \"mq\", \"durability\": \"d\", \"unit\": \"u\", \"value\": \"many\"} | 'value' is \"many\" and should be a number above 0"
             })
-    void aLineThatIsNoResultIsNamed(String bad, String problem) {
+    void invalidResultIsReportedWithItsLineNumber(String bad, String problem) {
         List<String> lines = List.of(line("publish-100B", "mq", 1), "", bad);
 
         assertThatIOException()
@@ -179,7 +179,7 @@ class PeersChartTest {
     }
 
     @Test
-    void noResultsAndTwoRunsAreNoChart() {
+    void rejectsEmptyInputAndDuplicateResults() {
         assertThatIOException()
                 .isThrownBy(() -> PeersChart.of(List.of("")))
                 .withMessage("there are no results; pass the output of mq bench peers --json");

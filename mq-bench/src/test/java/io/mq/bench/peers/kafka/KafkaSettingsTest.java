@@ -24,7 +24,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void whatIsTunedIsPrinted() {
+    void reportedSettingsIncludeOverrides() {
         Map<String, String> settings =
                 KafkaPeer.withDefaults(Map.of("batch.size", "1000000")).settings(Topology.ALONE);
 
@@ -32,7 +32,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void aClusterAcknowledgesWhatTwoOfThreeHave() {
+    void clusterRequiresTwoOfThreeReplicasInSync() {
         assertThat(KafkaServer.settings(Topology.CLUSTER, false))
                 .containsEntry("min.insync.replicas", "2")
                 .containsEntry("offsets.topic.replication.factor", "3")
@@ -41,7 +41,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void aSingleNodeIsAskedForOneCopy() {
+    void singleNodeUsesReplicationFactorOne() {
         assertThat(KafkaServer.settings(Topology.ALONE, false))
                 .containsEntry("offsets.topic.replication.factor", "1")
                 .containsEntry("share.coordinator.state.topic.replication.factor", "1")
@@ -64,7 +64,8 @@ class KafkaSettingsTest {
         "bootstrap.servers, elsewhere:9092, 'bootstrap.servers' is set by the benchmark and cannot be overridden"
     })
     void invalidSettingIsReported(String key, String value, String problem) {
-        // Kafka rejects acks=1 only if idempotence is enabled explicitly.
+        // For the acks cases, also set enable.idempotence, because Kafka rejects acks=1 only if idempotence is enabled
+        // explicitly.
         Map<String, String> tuned =
                 key.equals("acks") ? Map.of(key, value, "enable.idempotence", "true") : Map.of(key, value);
 

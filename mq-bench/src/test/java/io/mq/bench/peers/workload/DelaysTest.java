@@ -15,7 +15,7 @@ class DelaysTest {
     private final Delays delays = new Delays(1, 2);
 
     @Test
-    void theFirstOnesDoNotCount() throws IOException, InterruptedException {
+    void warmUpMessagesAreNotRecorded() throws IOException, InterruptedException {
         long anHourAgo = System.nanoTime() - Duration.ofHours(1).toNanos();
         delays.delivered(anHourAgo);
         delays.delivered(System.nanoTime());
@@ -28,7 +28,7 @@ class DelaysTest {
     }
 
     @Test
-    void aMissingMessageIsAFailure() {
+    void missingMessageFailsTheMeasurement() {
         delays.delivered(0);
         delays.delivered(0);
 
@@ -36,7 +36,7 @@ class DelaysTest {
     }
 
     @Test
-    void aConsumerThatFailsIsAFailure() {
+    void consumerFailureFailsTheMeasurement() {
         delays.failed(new IllegalStateException("gone"));
 
         assertThatIOException().isThrownBy(() -> delays.await(NONE)).withMessageContaining("gone");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class PayloadsTest {
 
     @Test
-    void onlyTheHeadOfACopyChanges() {
+    void withHeadReplacesFirstEightBytesInACopy() {
         byte[] payload = Payloads.random(100);
 
         byte[] copy = Payloads.withHead(payload, 42);

@@ -10,7 +10,7 @@ class SampledRateTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void aStallCountsAndTheWarmUpDoesNot() {
+    void rateIncludesStallsButNotWarmUp() {
         SampledRate rate = new SampledRate(Duration.ofSeconds(1), Duration.ofSeconds(2));
 
         rate.add(7, SECOND);

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 class WorkloadTest {
 
     @Test
-    void aClusterHasWorkloadsOfItsOwn() {
+    void clusterHasItsOwnDefaultWorkloads() {
         assertThat(Workload.usual(Topology.CLUSTER))
                 .containsExactly(Workload.PUBLISH_100B, Workload.PUBLISH_1KIB, Workload.E2E_500);
     }
 
     @Test
-    void asSlowALatencyLoadIsNotForASingleNodeUnlessAskedFor() {
+    void lowRateLatencyWorkloadIsNotASingleNodeDefault() {
         assertThat(Workload.usual(Topology.ALONE)).contains(Workload.E2E_1000).doesNotContain(Workload.E2E_500);
         assertThat(Workload.find("e2e-500")).contains(Workload.E2E_500);
     }

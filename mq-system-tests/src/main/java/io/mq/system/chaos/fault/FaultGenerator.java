@@ -25,8 +25,8 @@ public final class FaultGenerator {
     private static final int DOWN_MILLIS_MAX = 4000;
 
     /**
-     * The duration of network faults varies, so that some end before the failure detection timeout of 4 s and others
-     * end after it.
+     * Network faults last a random time from this minimum to {@code CUT_MILLIS_MAX}. Some therefore end before the
+     * cluster's failure detection timeout of 4 s, and others after it.
      */
     private static final int CUT_MILLIS_MIN = 1500;
 
@@ -41,7 +41,7 @@ public final class FaultGenerator {
     private final Random random;
 
     /**
-     * The kinds of fault that have not been used in the current cycle. Each cycle uses every kind once, so all kinds
+     * The kinds of fault that are still to be drawn. The list is refilled and shuffled when it is empty, so all kinds
      * are equally frequent.
      */
     private final List<FaultKind> left = new ArrayList<>();
@@ -126,8 +126,8 @@ public final class FaultGenerator {
     }
 
     /**
-     * Stops a node and ignores its exit status. If the shutdown times out, the node halts abruptly, and the cluster
-     * must tolerate that like any other fault.
+     * Stops a node with SIGTERM. A nonzero exit status is ignored: a node halts abruptly if its shutdown takes too
+     * long, and the cluster must tolerate that like any other fault.
      */
     static void stop(Node victim) throws StuckException, InterruptedException {
         var unused = victim.stop(STOP_TIMEOUT);
@@ -180,8 +180,8 @@ public final class FaultGenerator {
         List<Node> unreached = random.nextBoolean() ? others : others.subList(0, 1);
         List<Node> victims = new ArrayList<>(List.of(victim));
         if (unreached.size() < others.size()) {
-            // The victim may remain leader. The node that the victim cannot reach is then unable to serve clients, so
-            // that node counts as a victim too.
+            // Only one node stops hearing from the victim, so the victim keeps a majority and may remain leader. That
+            // one node then has no leader and cannot serve clients, so count it as a victim too.
             victims.addAll(unreached);
         }
         return fault(

@@ -39,8 +39,8 @@ import java.util.function.Supplier;
 final class Api implements Closeable {
 
     /**
-     * The deadline of a call. It matters only between rounds, because the end of a round cancels that round's calls
-     * earlier.
+     * The deadline of a call. Only calls between rounds can reach it, because a round is shorter than this and cancels
+     * its calls when it ends.
      */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
@@ -87,9 +87,10 @@ final class Api implements Closeable {
     }
 
     /**
-     * Opens a stream and cancels it once {@code wantsMore} is false for a response or the time is over.
+     * Opens a stream, sends the requests and reads responses. Cancels the stream when {@code wantsMore} returns false
+     * or {@code time} has passed.
      *
-     * @param wantsMore called by one thread at a time
+     * @param wantsMore receives each response, on one thread at a time
      */
     <Q, A> void stream(MethodDescriptor<Q, A> method, List<Q> requests, Duration time, Predicate<A> wantsMore) {
         CompletableFuture<Runnable> outcome = new CompletableFuture<>();

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A simulated application that runs one {@link Operation}. It holds a connection, the acknowledged results to check
- * after the restart, and cleanup tasks. Thread-safe.
+ * A simulated application that runs one {@link Operation} on its own connection. It remembers what the server has
+ * acknowledged, so that this can be checked after the node is killed and restarted. It also remembers what to delete
+ * afterwards. Thread-safe.
  */
 final class Application {
 
@@ -53,12 +54,14 @@ final class Application {
         return node;
     }
 
-    /** Records a step and its randomly chosen sizes for the failure report. */
+    /**
+     * Records the description of a step, including its randomly chosen sizes. The steps are printed if the round fails.
+     */
     void begins(String step) {
         steps.add(step);
     }
 
-    /** See {@link Round#call}. */
+    /** Makes a call on this application's connection. {@link Round#call} describes retries and failures. */
     <T> T call(Function<Api, T> call) {
         T answer = round.call(() -> call.apply(api));
         answeredCalls.increment();

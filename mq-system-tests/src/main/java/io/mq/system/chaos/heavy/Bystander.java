@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A lightly loaded client that measures how the heavy load delays other clients. It has its own topics and connections,
- * and sends one small message at a time. Latency runs from the first publish attempt to delivery, so refused attempts
- * add to it.
+ * A client that measures how much the heavy load delays unrelated traffic. It has its own topics and connections, and
+ * sends one small message at a time. Latency is measured from the first publish attempt to delivery, so it includes
+ * retries.
  */
 abstract class Bystander {
 
@@ -74,7 +74,7 @@ abstract class Bystander {
         }
     }
 
-    /** Repeats a call until it succeeds, gets a wrong answer, or the round is over. */
+    /** Retries a call until it succeeds or the round ends. A failure that indicates a server bug is thrown instead. */
     final <T> T persist(Supplier<T> call) {
         while (true) {
             try {
@@ -110,7 +110,8 @@ abstract class Bystander {
         @Override
         boolean receive(long offset) {
             Iterator<Message> open = subscription == null ? subscribe(offset) : subscription;
-            // A subscription that fails is not used again.
+            // Clear the field while reading. If next() throws, the field stays null and the retry opens a new
+            // subscription.
             subscription = null;
             long delivered = open.next().getOffset();
             subscription = open;

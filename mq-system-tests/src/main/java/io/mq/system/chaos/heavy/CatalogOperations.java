@@ -26,7 +26,7 @@ final class CatalogOperations {
 
     private static final int THREADS = 16;
 
-    // The defaults of mq.limits.
+    // The server's default limits (the mq.limits.* settings).
     private static final int PARTITIONS_MAX = 20_000;
     private static final int TOPIC_PARTITIONS_MAX = 1000;
     private static final int TOPICS_MAX = 10_000;
@@ -38,8 +38,8 @@ final class CatalogOperations {
     private static final int FILTER_TERMS_MAX = 220;
 
     /**
-     * The most streams that one operation opens. The server allows 1,000 calls per connection, but each stream also
-     * needs a client thread.
+     * The most streams that one operation opens. This is below the server's limit of 1,000 calls per connection,
+     * because each stream also needs a client thread.
      */
     private static final int STREAMS_MAX = 500;
 
@@ -205,7 +205,8 @@ final class CatalogOperations {
                     !found.entrySet().containsAll(roleHashes.entrySet()),
                     "a user of %s is missing or has different roles".formatted(app.name()));
         });
-        // A thread skips its remaining tasks after a refused call, so create each user on a separate thread.
+        // Create each user on its own thread. inParallel ends a thread when the server refuses a call, which would skip
+        // any other users of that thread.
         app.inParallel(users, users, choices, (i, own) -> {
             String user = app.name() + "-" + i;
             Set<String> roles = IntStream.range(0, own.upTo(rolesMax))

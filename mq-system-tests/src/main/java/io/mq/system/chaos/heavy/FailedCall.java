@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A failed gRPC call or REST request, classified by whether it is an acceptable answer to a legal request. */
+/**
+ * A failed gRPC call or REST request. The heavy load sends only valid requests, so each failure is classified as either
+ * acceptable, such as a busy server, or a server bug.
+ */
 final class FailedCall extends RuntimeException {
 
     enum Kind {
@@ -19,11 +22,11 @@ final class FailedCall extends RuntimeException {
         /** The call exceeded a limit that the response names. */
         LIMIT,
         /**
-         * There was no response, or the outcome is unknown. This is acceptable, because real outages are detected
-         * separately, by measuring latency and by checking the server processes.
+         * There was no response, or the outcome is unknown. This is not reported as a bug. The run detects outages in
+         * other ways: it measures latency and checks that the server processes are alive.
          */
         UNANSWERED,
-        /** The response is never acceptable for a legal request. */
+        /** The server must never respond to a valid request in this way, so this is a bug. */
         WRONG
     }
 
@@ -48,8 +51,8 @@ final class FailedCall extends RuntimeException {
     }
 
     static FailedCall of(StatusRuntimeException e) {
-        // If the status has a cause, it comes from the client's transport and not from the server. An example is
-        // INTERNAL for a broken connection.
+        // In the default case, an exception with a cause is not a server bug, because the client's own transport
+        // created it. For example, a broken connection can produce INTERNAL.
         Kind kind = switch (e.getStatus().getCode()) {
             case RESOURCE_EXHAUSTED -> Kind.LIMIT;
             case INVALID_ARGUMENT -> ofInvalid(e.getMessage());

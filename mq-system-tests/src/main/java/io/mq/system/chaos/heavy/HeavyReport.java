@@ -20,7 +20,7 @@ public record HeavyReport(
         List<String> operations,
         String logs) {
 
-    /** Each round has its own seed, so that any round can be repeated as the first of a new run. */
+    /** Returns the seed of a round. To reproduce that round, start a new run with this seed. */
     static long seedOfRound(long seed, int round) {
         return seed + round - 1;
     }

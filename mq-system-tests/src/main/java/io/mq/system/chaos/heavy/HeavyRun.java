@@ -25,7 +25,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Rounds of heavy load, kill -9, restart and check, on one node or on a cluster. */
+/**
+ * Runs {@code mq chaos --heavy} on one node or on a cluster. Each round applies heavy load, kills a node with SIGKILL,
+ * restarts it, and checks the acknowledged data.
+ */
 public final class HeavyRun {
 
     private static final int OPERATIONS_PER_ROUND = 3;
@@ -34,12 +37,12 @@ public final class HeavyRun {
     private static final Duration BUDGET_INTERVAL = Duration.ofMillis(500);
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(5);
 
-    /** Long enough for several nodes to start on two busy cores. */
+    /** The startup timeout, which allows for several nodes starting on two busy cores. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * How long to repeat the checks after a restart. Replicas may still lag, and scheduled messages that are due may
-     * not have been appended yet.
+     * How long to retry a failing check after a restart. A check may fail at first, because replicas still lag or the
+     * server has not yet appended the scheduled messages that are due.
      */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -56,8 +59,8 @@ public final class HeavyRun {
     private List<Application> previous = List.of();
 
     /**
-     * The calls that delete the data of earlier rounds. They run as part of the load. Those that remain when the node
-     * is killed run in the next round.
+     * The pending calls that delete the data of earlier rounds. They run as part of the load. Calls that are still
+     * pending when the node is killed run in the next round.
      */
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
@@ -115,14 +118,17 @@ public final class HeavyRun {
         return all;
     }
 
-    /** All limits keep their defaults. Background tasks run often enough to overlap the load of each round. */
+    /**
+     * Returns the server options. All limits keep their defaults. Checkpoints and retention run at short intervals, so
+     * that they occur during the load of every round.
+     */
     private ServerOptions serverOptions() {
         ServerOptions server = ServerOptions.in(directory)
                 .withJvm("-Xmx256m")
                 .withJvm("-XX:+CrashOnOutOfMemoryError")
                 .withJvm("-Xlog:gc:file=" + directory.resolve("gc-%p.log") + ":utctime")
-                // Lower the priority of the application and compiler threads, but not of GC threads. The nodes share
-                // the CPUs, so busy nodes would otherwise lengthen another node's GC pauses.
+                // Give application and JIT threads a lower priority than GC threads. All nodes share this machine's
+                // CPUs, so one busy node would otherwise lengthen the GC pauses of another.
                 .withJvm("-XX:ThreadPriorityPolicy=1")
                 .withJvm("-XX:JavaPriority5_To_OSPriority=10")
                 .withJvm("-XX:CompilerThreadPriority=10")
@@ -228,7 +234,10 @@ public final class HeavyRun {
         }
     }
 
-    /** Waits until the clients are done, the time is over, a bystander is stalled, or a node has died. */
+    /**
+     * Lets the load run until all clients have finished or {@code time} has passed. Returns early if a node dies, or if
+     * a client that measures latency is stalled for too long.
+     */
     private void awaitLoad(Round round, List<CompletableFuture<Void>> clients, Duration time)
             throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();
@@ -241,8 +250,8 @@ public final class HeavyRun {
     }
 
     /**
-     * Reports nodes that have died or run out of memory. Checking the process is not enough, so this also searches the
-     * logs. A node is still alive while it writes a crash report, and it may survive running out of direct memory.
+     * Reports nodes that have died or run out of memory. The logs are searched too, because a node that ran out of
+     * memory may still be alive: it may be writing its crash report, or it may have run out of direct memory only.
      */
     private static void reportDeaths(Round round) {
         for (Node node : round.nodes()) {

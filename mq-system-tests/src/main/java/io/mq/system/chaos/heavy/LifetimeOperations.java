@@ -78,10 +78,13 @@ final class LifetimeOperations {
                 .getTopic();
     }
 
-    /** Publishes batches in which all messages but the last expire before the restart completes. */
+    /**
+     * Publishes batches in which every message except the last has a short TTL. These messages have expired by the time
+     * the topic is checked after the node's restart.
+     */
     static void expiringMessages(Application app, RandomChoices choices) {
-        // A fetch removes expired messages from their batches, so the batches would differ from those published.
-        // Setting a retention size exempts the topic from that comparison.
+        // Set a huge retention size only to disable the usual check, which compares fetched batches with published
+        // ones. That check would fail here, because a fetch omits expired messages.
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
         int count = 1 + choices.upTo(10_000);
@@ -147,7 +150,10 @@ final class LifetimeOperations {
         });
     }
 
-    /** Parks a message in a queue group. Retention must then copy the message before deleting its segment. */
+    /**
+     * Parks a message in a queue group. This forces retention to copy the message to a side log before it can delete
+     * the segment.
+     */
     private static void parkOneMessage(Topic topic, RandomChoices choices) {
         Application app = topic.owner();
         String group = QueueOperations.createQueueGroup(app, "");

@@ -22,7 +22,7 @@ final class MessageOperations {
     private static final int PUBLISHERS_MAX = 16;
     private static final int PARTITIONS_MAX = 8;
 
-    // The defaults of mq.limits.
+    // The server's default limits (the mq.limits.* settings).
     private static final int HEADERS_MAX = 1000;
     private static final int HEADER_BYTES_MAX = 64 << 10;
     private static final int KEY_BYTES_MAX = 64 << 10;

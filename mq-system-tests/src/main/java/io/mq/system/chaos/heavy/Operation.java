@@ -3,7 +3,10 @@ package io.mq.system.chaos.heavy;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 
-/** The legal but heavy things that an application may do in a round. */
+/**
+ * The workloads that a simulated application can run in a round. Each uses only valid requests, but with extreme sizes
+ * or counts.
+ */
 enum Operation {
     LARGE_MESSAGES(MessageOperations::largeMessages),
     TINY_RECORDS(MessageOperations::tinyRecords),

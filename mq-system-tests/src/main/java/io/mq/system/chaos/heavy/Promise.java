@@ -9,7 +9,10 @@ import java.util.Optional;
 @FunctionalInterface
 interface Promise {
 
-    /** Describes what is missing or different, or returns empty if the promise is kept. May be called repeatedly. */
+    /**
+     * Checks that the server still has the acknowledged result. Returns a description of what is missing or different,
+     * or empty if the result is intact. May be called repeatedly.
+     */
     Optional<String> findBreach(Api api);
 
     static Optional<String> breachIf(boolean isBroken, String what) {

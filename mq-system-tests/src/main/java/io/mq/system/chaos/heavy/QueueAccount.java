@@ -15,7 +15,10 @@ final class QueueAccount implements Promise {
     private long acksSent;
     private long acksConfirmed;
 
-    /** Creates an account; {@code published} counts the acknowledged messages of the group's only topic. */
+    /**
+     * Creates the check for a group that reads one topic. {@code published} supplies the number of messages that were
+     * successfully published to that topic.
+     */
     QueueAccount(String group, LongSupplier published) {
         this.group = group;
         this.published = published;

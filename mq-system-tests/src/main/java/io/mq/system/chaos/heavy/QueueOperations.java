@@ -68,8 +68,8 @@ final class QueueOperations {
     }
 
     /**
-     * Varies the number of keys. At one extreme all messages share a key, so the first blocks the rest. At the other
-     * extreme each message has its own key.
+     * Runs a queue group on messages with a random number of distinct keys. At one extreme all messages share a key, so
+     * the first message blocks the rest. At the other extreme each message has its own key.
      */
     static void manyKeys(Application app, RandomChoices choices) {
         Topic topic = app.createTopic("", choices.upTo(WORKERS_MAX));
@@ -124,7 +124,7 @@ final class QueueOperations {
         return topic.owner().call(api -> api.grpc().receive(request)).getMessagesList();
     }
 
-    /** Returns for each settlement whether the server confirmed it. */
+    /** Sends the settlements, and returns for each one whether the server confirmed it. */
     static List<Boolean> settle(Topic topic, String group, List<Settlement> settlements) {
         SettleRequest request = SettleRequest.newBuilder()
                 .setTopic(topic.name())
@@ -179,8 +179,8 @@ final class QueueOperations {
         }
 
         /**
-         * Registers the check of the group's statistics. This must wait for the first delivery, because until then the
-         * group may have no state for the topic.
+         * Arranges for the group's statistics to be checked after the restart. Call this only after a delivery, because
+         * until then the group may have no state for the topic.
          */
         private synchronized void expectAccount() {
             if (!isAccountExpected) {

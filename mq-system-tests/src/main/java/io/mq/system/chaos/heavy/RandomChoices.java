@@ -27,8 +27,8 @@ final class RandomChoices {
     }
 
     /**
-     * Returns a value from 1 to the limit. With equal probability, the value is the limit itself, is drawn uniformly,
-     * or is drawn log-uniformly.
+     * Returns a random value from 1 to the limit. A third of the calls return the limit itself, a third draw uniformly,
+     * and a third draw log-uniformly, which favors small values.
      */
     int upTo(int limit) {
         return switch (random.nextInt(3)) {

@@ -31,14 +31,16 @@ enum Reader {
     REST_FILTER,
     REST_TAIL;
 
-    /** The most that one call may ask for. */
+    /** The most messages that one call may request. */
     static final int MESSAGES_MAX = 1000;
 
     private static final int READERS_MAX = 24;
     private static final int CALLS_PER_READER = 3;
     private static final int WAIT_MILLIS = 1000;
 
-    /** Reads a topic with many concurrent readers, of one kind or of all kinds. */
+    /**
+     * Reads a topic with many concurrent readers. At random, they either all use the same API or use a mix of all APIs.
+     */
     static void readTogether(Topic topic, RandomChoices choices) {
         Application app = topic.owner();
         int readers = choices.upTo(READERS_MAX);

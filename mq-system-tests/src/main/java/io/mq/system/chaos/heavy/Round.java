@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** The state that the clients of one round share: threads, connections, the stop flag and the findings. Thread-safe. */
+/**
+ * The state that the clients of one round share: threads, connections, the stop flag and the defects found so far.
+ * Thread-safe.
+ */
 final class Round {
 
     enum Finding {
@@ -32,7 +35,10 @@ final class Round {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration CLIENTS_END_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The most findings of each kind that are reported. One defect usually affects many clients in the same way. */
+    /**
+     * The most failures of each kind that are reported. More would add little, because one defect usually affects many
+     * clients in the same way.
+     */
     private static final int FINDINGS_MAX = 3;
 
     private final List<Node> nodes;
@@ -62,15 +68,15 @@ final class Round {
     }
 
     /**
-     * Runs a client on its own thread until the client finishes, the client exceeds a server limit, or the round ends.
-     * The thread has low priority. Otherwise hundreds of client threads would take CPU time from the nodes, which real
-     * clients on other machines do not.
+     * Runs a client on its own thread until it finishes, it exceeds a server limit, or the round ends. The thread has
+     * low priority, so that hundreds of clients do not take CPU time from the nodes. In production, clients would run
+     * on other machines.
      */
     CompletableFuture<Void> start(String name, Runnable client) {
         return start(name, client, Thread.MIN_PRIORITY);
     }
 
-    /** Runs a client that measures the nodes, at normal priority. */
+    /** Runs a client that takes measurements. Unlike the clients that generate load, it has normal thread priority. */
     CompletableFuture<Void> startObserver(String name, Runnable client) {
         return start(name, client, Thread.NORM_PRIORITY);
     }
@@ -88,13 +94,13 @@ final class Round {
         try {
             client.run();
         } catch (FailedCall e) {
-            // The kill itself makes calls fail. So after the kill, report a failure only if it has an mq error reason,
-            // which proves that a server sent it.
+            // Killing the node at the end of the round makes calls fail. From then on, report only failures that carry
+            // an mq error reason, because those certainly came from a server.
             if (e.kind() == FailedCall.Kind.WRONG && !(isOver && e.reason().isEmpty())) {
                 report(Finding.WRONG_ANSWER, name + ": " + e.getMessage());
             }
         } catch (CancellationException roundIsOver) {
-            // This is normal for a client that has more work than fits in a round.
+            // The round ended before the client had finished its work, which is normal.
         } catch (RuntimeException | OutOfMemoryError e) {
             report(Finding.WRONG_ANSWER, "%s failed: %s at %s".formatted(name, e, List.of(e.getStackTrace())));
         }
@@ -157,8 +163,8 @@ final class Round {
     }
 
     /**
-     * Fills each node's disk until {@code freeBytes} remain. Publishing may then be refused, so a stalled client no
-     * longer counts as a defect.
+     * Fills each node's disk until {@code freeBytes} remain. Also stops measuring client latency, because a node with a
+     * full disk is allowed to refuse publishes.
      */
     void fillDisks(long freeBytes) {
         stopStallClocks();
@@ -211,7 +217,7 @@ final class Round {
         return findings.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Returns the number of acceptable refusals by reason. */
+    /** Returns how often calls were refused for each acceptable reason, such as BROKER_BUSY. */
     synchronized Map<String, Integer> refusals() {
         return new TreeMap<>(refusals);
     }

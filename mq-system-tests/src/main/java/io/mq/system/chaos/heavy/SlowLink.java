@@ -11,8 +11,9 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * A TCP proxy on loopback that simulates a slow or dead client. It limits the bandwidth, and after a number of bytes
- * stops forwarding without closing the connection. It is closed at the end of its round.
+ * A TCP proxy on loopback that simulates a slow or dead client. For a slow client, it limits the bandwidth. For a dead
+ * client, it stops forwarding after a given number of bytes but leaves the connection open. The proxy is closed when
+ * the round ends.
  */
 final class SlowLink implements Closeable {
 
@@ -67,7 +68,8 @@ final class SlowLink implements Closeable {
                 var unusedDown = round.start("slow link", () -> relay(node, client));
             }
         } catch (IOException closed) {
-            // The round is over or the node has died. The run detects a dead node separately.
+            // The round is over or the node has died. Nothing needs reporting here, because HeavyRun checks for dead
+            // nodes.
         }
     }
 
@@ -85,7 +87,7 @@ final class SlowLink implements Closeable {
                 round.pause(chunkTime.multipliedBy(count).dividedBy(CHUNK_BYTES));
             }
         } catch (IOException closed) {
-            // A node may close the connection of a slow client.
+            // Not an error: a node is allowed to close the connection of a slow client.
         }
     }
 

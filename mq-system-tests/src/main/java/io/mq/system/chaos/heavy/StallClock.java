@@ -3,7 +3,10 @@ package io.mq.system.chaos.heavy;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Measures the highest latency in a series of messages, including a message that never arrives. Thread-safe. */
+/**
+ * Measures the highest latency of messages that are sent one at a time. A message that has not arrived yet counts with
+ * the time since it was sent. Thread-safe.
+ */
 final class StallClock {
 
     private final LongSupplier nanoTime;
@@ -27,7 +30,7 @@ final class StallClock {
         isUnderWay = false;
     }
 
-    /** Stops measuring, before a node is killed or a disk is filled. */
+    /** Stops measuring. Call this before causing a deliberate stall, such as by killing a node or filling a disk. */
     synchronized void stop() {
         measure();
         isStopped = true;

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * A topic of a simulated application. The publish methods record acknowledged messages in the ledger, which is checked
- * after the restart.
+ * A topic of a simulated application. The publish methods record acknowledged messages in {@code ledger}, which is
+ * compared with the stored messages after the node's restart.
  */
 record Topic(Application owner, String name, int partitions, TopicLedger ledger) {
 

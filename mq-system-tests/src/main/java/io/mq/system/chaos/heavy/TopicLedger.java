@@ -47,8 +47,8 @@ final class TopicLedger implements Promise {
     }
 
     /**
-     * Returns the count and hash of a batch. A single message is hashed by its parsed content, because the server
-     * encodes such a message itself and may produce different bytes.
+     * Returns the message count and hash of a batch. A batch with a single uncompressed message is parsed before
+     * hashing. The server may have encoded that message itself, so its bytes may differ from the client's encoding.
      */
     private static Entry entryOf(RecordBatch batch) {
         if (batch.getCount() > 1 || batch.getAttributes() != 0) {
@@ -80,7 +80,10 @@ final class TopicLedger implements Promise {
                 .getBatchesList());
     }
 
-    /** Compares the ledger with the stored batches, which {@code fetch} reads by partition and start offset. */
+    /**
+     * Compares the acknowledged batches with the stored ones, and describes the first difference. {@code fetch} takes a
+     * partition and an offset, and returns stored batches from that offset on.
+     */
     synchronized Optional<String> compareWith(BiFunction<Integer, Long, List<RecordBatch>> fetch) {
         for (var partition : partitions.entrySet()) {
             Map<Long, Entry> stored = new HashMap<>();

@@ -27,7 +27,7 @@ final class IdempotentLoadProducer implements Closeable {
 
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    /** Longer than any restart. */
+    /** The producer's delivery timeout, which is longer than any server restart. */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(5);
 
     private final Pace pace;

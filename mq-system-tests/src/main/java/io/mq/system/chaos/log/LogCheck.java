@@ -24,10 +24,16 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class LogCheck {
 
-    /** The value of {@code lastSequence} when the preceding messages are unknown. */
+    /**
+     * The value of {@code lastSequence} when the previous message is unknown, for example because retention has deleted
+     * it.
+     */
     private static final long UNKNOWN = -2;
 
-    /** The number of consecutive reads that may fail without progress, as happens during a leader change. */
+    /**
+     * The most consecutive reads that may fail without returning a message. Some failures are expected during a leader
+     * change.
+     */
     private static final int ATTEMPTS_MAX = 20;
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(500);
@@ -63,7 +69,8 @@ final class LogCheck {
     /**
      * Checks the messages that are new since the last check.
      *
-     * @param promised the acknowledged end offset, taken before {@code log} was requested
+     * @param promised the highest acknowledged offset plus one. The caller must determine it before requesting
+     *     {@code log}, or newer messages would appear to be lost.
      * @param log the server's description of the partition
      */
     void check(Connection connection, long promised, PartitionDescription log, Findings findings) {
@@ -80,8 +87,9 @@ final class LogCheck {
     }
 
     /**
-     * Reports messages that were deleted before they could be checked. If the partition is now smaller than its
-     * retention size, retention cannot explain the deletion, and the messages count as lost.
+     * Reports messages that were deleted before they could be checked. Retention never shrinks a partition below its
+     * retention size, so the messages count as lost if the partition is smaller than that. Otherwise they count as
+     * unchecked.
      */
     private void checkRetention(PartitionDescription log, Findings findings) {
         long gone = ledger.acknowledgedBetween(nextOffset, log.getStartOffset());
@@ -94,7 +102,10 @@ final class LogCheck {
         }
     }
 
-    /** Checks all retained messages again, without changing the position or the duplicate count. */
+    /**
+     * Checks all retained messages again. This affects neither the duplicate count nor the offset at which the next
+     * incremental check resumes.
+     */
     void checkKept(Connection connection, PartitionDescription log, Findings findings) {
         LogCheck again = new LogCheck(topic, partition, seed, ledger, mode);
         again.nextOffset = log.getStartOffset();
@@ -180,7 +191,7 @@ final class LogCheck {
             }
             seen.set((int) sequence);
         } else if (lastSequence == UNKNOWN) {
-            // Retention has deleted the messages before this one.
+            // The order cannot be checked, because the previous message is unknown. Retention may have deleted it.
             return;
         } else if (mayBeDuplicate(sequence) && ledger.wasRetried(sequence)) {
             duplicated++;
@@ -191,7 +202,10 @@ final class LogCheck {
         }
     }
 
-    /** Returns whether a retried message may be duplicated at the current position. */
+    /**
+     * Returns whether a retry could explain a duplicate with this sequence number. A duplicate normally follows its
+     * original directly. With failover, it may also appear after later messages.
+     */
     private boolean mayBeDuplicate(long sequence) {
         return mode == ProducerMode.SERIAL_WITH_FAILOVER ? sequence <= lastSequence : sequence == lastSequence;
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** A workload of producers and log groups. A ledger for each partition records the acknowledged messages. */
 public final class LogWorkload implements Workload {
 
-    /** The producer mode of each partition. */
+    /** The producers of a single-node run. The element at index i is the mode of the producer for partition i. */
     private static final List<ProducerMode> OF_ONE_SERVER = List.of(
             ProducerMode.SERIAL,
             ProducerMode.SERIAL,
@@ -54,17 +54,20 @@ public final class LogWorkload implements Workload {
             ProducerMode.PIPELINED,
             ProducerMode.IDEMPOTENT);
 
-    /** The idempotent producer pauses, so that its messages do not dominate the checks. */
+    /**
+     * Limits the rate of the idempotent producer. Otherwise the checks would spend most of their time on its messages.
+     */
     private static final Pace IDEMPOTENT_PACE = new Pace(64, Duration.ofMillis(10));
 
     /**
-     * This rate leaves the CPUs partly idle, so that measured interruptions come from the faults and not from CPU
-     * contention.
+     * The producer rate in a cluster. It leaves the CPUs partly idle, so that measured interruptions come from the
+     * faults and not from CPU contention.
      */
     private static final Pace CLUSTER_PACE = new Pace(32, Duration.ofMillis(100));
 
     /**
-     * At this rate, retention deletes nothing before the groups and checks have read it, even if a round takes minutes.
+     * The producer rate of the light workload. It is so low that consumer groups and checks read every message before
+     * retention deletes it, even if a round takes minutes.
      */
     private static final Pace LIGHT_PACE = new Pace(20, Duration.ofSeconds(1));
 
@@ -77,16 +80,19 @@ public final class LogWorkload implements Workload {
     private static final int CONSUMERS = 2;
 
     /**
-     * The retention size of a partition. It far exceeds the traffic of one round, so that messages are checked before
-     * they are deleted. Yet it is small enough that a long run fits on a disk, and that some kills hit while retention
+     * The retention size of a partition. It is far more than one round publishes, so messages are checked before they
+     * are deleted. A long run does reach this size, which bounds its disk use and lets some kills occur while retention
      * is deleting segments.
      */
     static final long KEPT_BYTES = 64 << 20;
 
-    /** Long enough for several retention runs. */
+    /**
+     * If the partitions do not change for this long, retention is assumed to have finished. The time covers several
+     * retention runs.
+     */
     private static final Duration RETENTION_SETTLES = RETENTION_INTERVAL.multipliedBy(10);
 
-    /** A thread for each partition while logs are checked. */
+    /** The threads that check the partitions in parallel, one per partition. */
     private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "log-check");
         thread.setDaemon(true);
@@ -103,12 +109,12 @@ public final class LogWorkload implements Workload {
     private final GroupLedger group;
 
     /**
-     * The group of the consumer that measures delivery gaps. That consumer is the only member, because a second member
-     * could be connected to a failed node and hold up its partitions.
+     * The group of the consumer that measures how long deliveries are interrupted. The group has no other member,
+     * because a member at a failed node would delay the partitions assigned to it and distort the measurement.
      */
     private final GroupLedger watchingGroup;
 
-    /** The group of the long-lived Java consumer. */
+    /** The group of the Java consumer that keeps running across server restarts. */
     private final GroupLedger longLivedGroup;
 
     private final GroupConsumer watcher;
@@ -166,7 +172,7 @@ public final class LogWorkload implements Workload {
         return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
     }
 
-    /** As {@link #ofACluster}, but the producers leave CPU time for a node that restarts. */
+    /** Like {@link #ofACluster}, but with slower producers, which leaves more CPU time for a restarting node. */
     public static LogWorkload paced(long seed) {
         Pace bursts = new Pace(32, Duration.ofMillis(400));
         return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(50)), bursts, bursts);

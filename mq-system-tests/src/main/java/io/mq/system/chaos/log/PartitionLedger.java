@@ -9,7 +9,10 @@ final class PartitionLedger {
 
     private static final int NOTHING = -1;
 
-    /** The sequence number at each offset. This is an array because a long run has tens of millions of offsets. */
+    /**
+     * The sequence number of the message that was acknowledged at each offset. An array is used to save memory, because
+     * a long run has tens of millions of offsets.
+     */
     private int[] acknowledgedAt = new int[1024];
 
     /** One more than the highest acknowledged offset. */
@@ -43,7 +46,10 @@ final class PartitionLedger {
         return retried.contains(sequence);
     }
 
-    /** Returns whether this message at this offset is consistent with the acknowledgements. */
+    /**
+     * Returns whether the message with this sequence number may be stored at this offset. The result is false only if a
+     * different message was acknowledged there.
+     */
     synchronized boolean allows(long offset, long sequence) {
         return offset >= end || acknowledgedAt[(int) offset] == NOTHING || acknowledgedAt[(int) offset] == sequence;
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps many unary publishes to its own partition in flight, and never retries. Each message is therefore stored at
- * most once, but later messages may overtake a large one.
+ * A producer that has a partition to itself and keeps many unary publishes in flight. It never retries, so each message
+ * is stored at most once. Order is not guaranteed, because later messages may overtake a large one.
  */
 final class PipelinedProducer implements Client {
 

@@ -1,6 +1,9 @@
 package io.mq.system.chaos.log;
 
-/** How a producer sends, which determines what its partition may contain. */
+/**
+ * How a producer sends. The mode determines whether duplicated, missing or reordered messages are acceptable in the
+ * producer's partition.
+ */
 enum ProducerMode {
     /** Sends one message at a time and retries. Messages are in order and complete, but may be duplicated. */
     SERIAL,

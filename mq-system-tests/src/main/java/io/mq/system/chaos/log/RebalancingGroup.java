@@ -35,8 +35,8 @@ final class RebalancingGroup implements Closeable {
     private static final Duration WORK = Duration.ofSeconds(1);
 
     /**
-     * The longest time that a member stays in the group or out of it. With this value, some members leave during a
-     * fault, and others stay until the fault is repaired.
+     * Members alternate between joining and leaving the group, and wait a random time up to this limit in between. Some
+     * members therefore leave during a fault, while others stay until it is repaired.
      */
     private static final int VISIT_MILLIS_MAX = 8000;
 
@@ -108,7 +108,10 @@ final class RebalancingGroup implements Closeable {
 
     private final class Member implements RebalanceListener {
 
-        /** The uncommitted offsets of each partition since its latest assignment. */
+        /**
+         * For each partition, the offsets that this member has read but not committed. An entry is reset when the
+         * partition is assigned again.
+         */
         private final Map<Integer, Read> uncommitted = new HashMap<>();
 
         @Override

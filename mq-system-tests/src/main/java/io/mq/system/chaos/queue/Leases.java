@@ -6,8 +6,8 @@ import io.mq.proto.Settlement;
 import java.util.List;
 
 /**
- * The API through which a worker leases and settles messages until it crashes or leaves. A failed call throws its gRPC
- * status.
+ * A worker's session for leasing and settling messages, over either a stream or unary calls. It lasts until the worker
+ * crashes or leaves. A failed call throws an exception with its gRPC status.
  */
 interface Leases extends AutoCloseable {
 
@@ -20,7 +20,8 @@ interface Leases extends AutoCloseable {
     /**
      * A set of leased messages.
      *
-     * @param askedAt the ledger's logical time just before the call that delivered the messages began
+     * @param askedAt the logical time (see {@code QueueLedger.now}) just before the worker started the call that
+     *     returned these messages
      */
     record Leased(List<Message> messages, long askedAt) {}
 
@@ -29,7 +30,7 @@ interface Leases extends AutoCloseable {
 
     List<SettleResult> settle(List<Settlement> settlements);
 
-    /** Leaves the group gracefully, if the API distinguishes that from a crash. */
+    /** Leaves the group gracefully. Does nothing for unary calls, which have no way to leave. */
     default void leave() {}
 
     /** Disconnects without notice, like a crashed worker. */

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The deliveries and settlements that workers observed for one message of a queue group, and what these observations
- * prove.
+ * The deliveries and settlements that workers observed for one message of a queue group, with methods that check them
+ * for violations. Times come from the logical clock of {@link QueueLedger}, whose lock guards this object.
  *
- * <p>Times are logical ticks of the {@link QueueLedger}, whose lock guards this object. A worker may see a delivery
- * long after the server made it, so the order of observation proves nothing. A delivery happened at some time after the
- * worker requested it and before the worker saw it. A settlement took effect between its request and its response. A
- * settlement that got no response may take effect at any later time, or never.
+ * <p>Workers may observe events in a different order than the server performed them. For example, a slow worker may see
+ * attempt 1 after another worker has acked attempt 2. The checks therefore assume only a time range for each event. A
+ * delivery happened between the worker's request and the message's arrival. A settlement took effect between its
+ * request and its response. A settlement without a response may take effect at any later time, or never.
  */
 final class MessageHistory {
 
@@ -43,7 +43,10 @@ final class MessageHistory {
         private long sentAt = NEVER;
         private long answeredAt = NEVER;
 
-        /** The number of times that the settlement was sent and not refused. */
+        /**
+         * How often the settlement was sent, minus how often the server refused it. If this is positive, the settlement
+         * may have taken effect.
+         */
         private int unrefused;
 
         private boolean mayBeTakenBack;
@@ -86,8 +89,9 @@ final class MessageHistory {
         }
 
         /**
-         * Returns whether this delivery could have happened before {@code last}. The two deliveries may have the same
-         * attempt number only if this delivery's lease ended without counting as an attempt.
+         * Returns whether this delivery could have happened before {@code last}, the delivery that finished the
+         * message. This delivery normally needs a lower attempt number. An equal number is valid if this delivery may
+         * not have counted as an attempt, for example because the worker released the message.
          */
         private boolean mayPrecede(Delivery last) {
             boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
@@ -149,7 +153,9 @@ final class MessageHistory {
         };
     }
 
-    /** Returns whether the history allows the group to treat the message as done or dead. */
+    /**
+     * Returns whether the message may be done or dead. This includes the case that an ack was sent but got no response.
+     */
     boolean mayBeFinished() {
         return !deadLetters.isEmpty()
                 || deliveries.stream().anyMatch(Delivery::hasEnded)
@@ -157,8 +163,8 @@ final class MessageHistory {
     }
 
     /**
-     * Returns whether key order was violated: this message was delivered while {@code earlier}, which has the same key,
-     * was certainly neither done nor dead.
+     * Returns whether this message was delivered out of key order. {@code earlier} is a preceding message with the same
+     * key, so it had to be done or dead first. The result is true only if the violation is certain.
      */
     boolean overtakes(MessageHistory earlier) {
         return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();

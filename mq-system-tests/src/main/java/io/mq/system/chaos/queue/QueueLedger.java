@@ -19,22 +19,26 @@ import java.util.Set;
 
 /**
  * Records the requests and responses of a queue's producers and workers, and compares them with the topic and its dead
- * letters. Some requests get no response, so their outcome is unknown. The ledger reports a violation only if no
- * outcome or order of those requests explains it (see {@link MessageHistory}). Each violation is reported once.
- * Thread-safe.
+ * letters. Thread-safe.
+ *
+ * <p>A request without a response may or may not have taken effect. This class reports a violation only if the server's
+ * behavior is wrong for every possible outcome and order of such requests (see {@link MessageHistory}). Each violation
+ * is reported once.
  */
 final class QueueLedger {
 
     private final long seed;
     private final Map<Place, MessageHistory> jobs = new HashMap<>();
 
-    /** The acknowledged position of each message. A scheduled message has offset -1. */
+    /**
+     * The partition and offset that the server returned for each published message. A scheduled message has offset -1.
+     */
     private final Map<TestMessage, Place> promised = new HashMap<>();
 
     /** The topic's messages, in offset order within each partition. */
     private final Map<Place, Stored> stored = new LinkedHashMap<>();
 
-    /** The content that any reader first saw at each position. */
+    /** The message that was first read at each partition and offset. Later reads must return the same message. */
     private final Map<Place, TestMessage> contents = new HashMap<>();
 
     private final Set<Place> damaged = new HashSet<>();
@@ -61,7 +65,7 @@ final class QueueLedger {
         this.seed = seed;
     }
 
-    /** Advances the logical clock, and returns a time between all past and all future events. */
+    /** Advances the logical clock and returns its value. The clock is a counter that orders the recorded events. */
     synchronized long now() {
         return ++ticks;
     }
@@ -80,7 +84,7 @@ final class QueueLedger {
     /**
      * Records a delivery.
      *
-     * @param askedAt the time before the start of the call that delivered the message
+     * @param askedAt the logical time just before the worker started the call that returned the message
      */
     synchronized MessageHistory.Delivery delivered(Message message, long askedAt) {
         MessageHistory.Delivery delivery =
@@ -147,14 +151,15 @@ final class QueueLedger {
     }
 
     /**
-     * Reports violations. The topic and its dead letters must have been read after the last client event.
+     * Checks all recorded events and reports violations. The caller must first read the topic and its dead letters, and
+     * no client may have been active since that read began.
      *
      * @param isDrained whether all messages are due and the group has nothing left to deliver
      */
     synchronized void audit(boolean isDrained, Findings findings) {
         auditTopic(isDrained, findings);
-        // The server unblocks a dead message's key shortly before it writes the dead letter. So key order and dead
-        // letters can be checked only after the queue is drained.
+        // Check key order and missing dead letters only after the queue is drained. Before that, a dead letter may not
+        // be written yet, although the server has already delivered the next message with the same key.
         if (isDrained) {
             auditKeys(findings);
         }

@@ -16,18 +16,21 @@ import java.util.concurrent.TimeUnit;
 /** Publishes messages for a queue group one at a time, without retries. Most have a key, and some have a delay. */
 final class QueueLoadProducer implements Probe {
 
-    /** The header that marks a message for which every attempt fails. */
+    /** The header that marks a poison message, which workers never ack. */
     static final String POISON = "poison";
 
     /** The topic for scheduled messages that become due only after the run has ended. */
     static final String LATER = "later";
 
-    /** There are few keys, so that a failing message usually blocks a successor. */
+    /**
+     * The number of distinct keys. It is small, so that a failing message usually blocks a later message with the same
+     * key.
+     */
     private static final int KEYS = 60;
 
     /**
-     * The longest delay of a scheduled message. A server is usually killed sooner than this after its start, so many
-     * messages become due while the server is down.
+     * The longest delay of a scheduled message. The server usually runs for less than this before it is killed, so many
+     * messages become due while it is down.
      */
     private static final int DELAY_MILLIS_MAX = 3000;
 

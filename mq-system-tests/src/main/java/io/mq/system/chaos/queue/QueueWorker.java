@@ -36,12 +36,14 @@ final class QueueWorker implements Probe {
 
     private static final Duration HANG = Duration.ofMillis(LEASE_MILLIS * 3 / 2);
 
-    /** On average, each kind of worker fault hits one in this many batches. */
+    /**
+     * On average, a worker crashes in one of this many batches. It hangs, leaves and renews its leases equally often.
+     */
     private static final int MISHAP_ODDS = 40;
 
     /**
-     * The longest simulated processing time. Without this delay, the checks could not observe that a key's next message
-     * was delivered too early.
+     * The longest simulated processing time. Workers must hold messages for a while, or the checks could not catch a
+     * server that delivers a key's next message too early.
      */
     private static final int WORK_MILLIS_MAX = 100;
 
@@ -73,7 +75,7 @@ final class QueueWorker implements Probe {
     /** The settlements that are unsent or unanswered. They are retried on the next connection if necessary. */
     private final List<Task> tasks = new ArrayList<>();
 
-    /** Creates a worker that records each confirmed ack in {@code gaps}. */
+    /** Creates a worker. It reports each confirmed ack to {@code gaps}, which measures the time between acks. */
     QueueWorker(Kind kind, Random random, QueueLedger ledger, FailedCalls failedCalls, GapClock gaps) {
         this.kind = kind;
         this.random = random;
@@ -120,9 +122,9 @@ final class QueueWorker implements Probe {
                 return true;
             }
             waiting = begin(waiting, leased.askedAt());
-            // Messages with one key that are delivered together share a lease, which may already have expired. An
-            // expiry counts as an attempt only for the first of them, so the others may return with the same attempt
-            // number.
+            // Tell the ledger that the messages just started may be redelivered with the same attempt number. Each
+            // shares a lease with an earlier message of its key, and that lease may have expired. The server counts an
+            // expiry as an attempt only for the first message of the lease.
             allowTakingBack();
         }
     }
@@ -179,7 +181,7 @@ final class QueueWorker implements Probe {
         tasks.forEach(task -> ledger.mayBeTakenBack(task.delivery));
     }
 
-    /** Sends the pending settlements, and returns the keys of the messages that are not known to be acked. */
+    /** Sends the pending settlements. Returns the keys of all messages that the server did not confirm as done. */
     private Set<ByteString> settle(Leases leases) {
         Set<ByteString> failedKeys = new HashSet<>();
         if (tasks.isEmpty()) {

@@ -26,7 +26,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * A workload of producers and the unreliable workers of one queue group. Leases and delays carry over between rounds.
+ * A workload of producers and one queue group, whose workers sometimes fail on purpose. The queue is not drained
+ * between rounds, so leased and delayed messages carry over to the next round.
  */
 public final class QueueWorkload implements Workload {
 
@@ -55,8 +56,8 @@ public final class QueueWorkload implements Workload {
     private final TopicReader deadLetters;
 
     /**
-     * Measures the gaps between acks. All workers share the clock, because one worker may be idle while the others
-     * receive all available messages.
+     * Measures the time between consecutive acks of any worker. Measuring each worker separately would be misleading,
+     * because one worker may be idle while the others receive all available messages.
      */
     private final GapClock acks = new GapClock();
 
@@ -92,8 +93,8 @@ public final class QueueWorkload implements Workload {
     }
 
     /**
-     * Creates the topics and the group on the first call only. Creating the group again would hide a loss of its
-     * settings.
+     * Creates the topics and the group. Later calls do nothing, because configuring the group again would hide a bug
+     * that loses its settings in a restart.
      */
     @Override
     public void create(Connection connection) {
@@ -205,8 +206,8 @@ public final class QueueWorkload implements Workload {
     }
 
     /**
-     * Returns the number of messages that the producers sent. A higher ack count proves that acked messages are being
-     * redelivered, so the queue might never drain.
+     * Returns the number of messages that the producers sent. Draining gives up once there are more acks than this,
+     * because the server is then redelivering acked messages and the queue might never become empty.
      */
     private long sent() {
         return producers.stream().mapToLong(QueueLoadProducer::sent).sum();

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** Leases and settles messages on a {@code Consume} stream. */
 final class StreamLeases implements Leases, ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
 
-    /** How long to wait for a response. No injected fault keeps a node from answering for this long. */
+    /** How long to wait for a response. This is longer than any outage that an injected fault causes. */
     private static final int ANSWER_MILLIS_MAX = 20_000;
 
     private final long openedAt;

@@ -20,8 +20,8 @@ public final class Calls {
     }
 
     /**
-     * Converts a batch to its protobuf class. The batch's bytes can be parsed directly, because they are a serialized
-     * {@code Fetch} response that contains only this batch.
+     * Converts a batch to its protobuf class. A batch is stored in the same encoding as a {@code Fetch} response with
+     * one batch, so this method parses the bytes as such a response.
      */
     public static RecordBatch toProto(io.mq.batch.RecordBatch batch) {
         try {
@@ -38,7 +38,7 @@ public final class Calls {
                 var unused = messages.next();
             }
         } catch (StatusRuntimeException end) {
-            // The iterator throws the call's final status after the last message.
+            // Expected: after the last message, the iterator throws the status with which the call ended.
         }
     }
 }

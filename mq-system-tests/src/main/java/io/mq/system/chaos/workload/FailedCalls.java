@@ -11,7 +11,10 @@ import java.util.TreeMap;
 /** Counts the failures of calls that use the gRPC stubs directly. Thread-safe. */
 public final class FailedCalls {
 
-    /** The retryable statuses, and CANCELLED, which the caller causes itself. */
+    /**
+     * The statuses that are acceptable during a fault: the retryable ones, and CANCELLED, which results from the client
+     * cancelling its own call.
+     */
     private static final Set<Code> RETRYABLE =
             Set.of(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.ABORTED, Code.CANCELLED);
 

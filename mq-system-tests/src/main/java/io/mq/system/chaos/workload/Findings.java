@@ -35,7 +35,7 @@ public final class Findings {
         }
     }
 
-    /** Reports a message that is out of order, or duplicated although it was sent once. */
+    /** Reports a message that is out of order, or that is stored twice although it was sent only once. */
     public synchronized void reordered(String what) {
         reordered++;
         show("REORDERED", what);
@@ -47,7 +47,7 @@ public final class Findings {
         show("DIVERGENT", what);
     }
 
-    /** Prints a finding without counting it. */
+    /** Prints a violation without counting it. Only the first {@code DETAILS_MAX} violations are printed. */
     public synchronized void show(String kind, String what) {
         if (shown++ < DETAILS_MAX) {
             details.println(kind + ": " + what);

@@ -2,7 +2,10 @@ package io.mq.system.chaos.workload;
 
 import java.util.concurrent.TimeUnit;
 
-/** Measures the longest gap between a producer's acknowledgements or a consumer's deliveries. Thread-safe. */
+/**
+ * Measures the longest time that a client goes without progress (a gap). Progress is an acknowledgement for a producer,
+ * and a delivery for a consumer. Thread-safe.
+ */
 public final class GapClock {
 
     private long lastNanos = System.nanoTime();
@@ -29,7 +32,10 @@ public final class GapClock {
         return moves;
     }
 
-    /** Returns the longest gap that has ended since {@link #begin}. */
+    /**
+     * Returns the longest time without progress since {@link #begin}. An interruption that is still ongoing is not
+     * included.
+     */
     public synchronized long longestMillis() {
         return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }

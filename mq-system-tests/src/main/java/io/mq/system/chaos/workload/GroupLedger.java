@@ -53,8 +53,8 @@ public final class GroupLedger {
     }
 
     /**
-     * Records that a member read and committed the offsets [from, to) without losing the partition in between. Such
-     * ranges must never overlap.
+     * Records that a member read and committed the offsets [from, to) during one assignment of the partition. Reports a
+     * violation if the range overlaps an earlier one, because committed messages must not be delivered again.
      */
     public synchronized void finished(int partition, long from, long to, Findings findings) {
         BitSet finished = partitions.get(partition).finished;

@@ -7,7 +7,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The counts of the workers' actions, and of the violations that are specific to queue groups. */
+/**
+ * The result of a chaos run for a queue group: how often the workers took each action, and how many queue guarantees
+ * were violated.
+ */
 public record QueueReport(Map<Count, Long> counts) {
 
     /** The report of a run without a queue group. */
@@ -51,18 +54,18 @@ public record QueueReport(Map<Count, Long> counts) {
         return new QueueReport(sum);
     }
 
-    /** Returns members for the run's JSON object, each followed by a comma. */
+    /** Formats the counters as fields of the run's JSON report. Each field is followed by a comma. */
     public String toJson() {
         return each(count -> "\"%s\": %d, ".formatted(count.text(), get(count)));
     }
 
-    /** Returns rows for the run's table. */
+    /** Formats the counters as rows of the run's result table. */
     public String toTable() {
         return each(
                 count -> "%-18s%,15d   %s\n".formatted(count.text().replace('_', ' '), get(count), count.description));
     }
 
-    /** Returns the suffix for a round's progress line. */
+    /** Formats the main counters for the end of the progress line that is printed after each round. */
     public String toProgress() {
         return counts.isEmpty()
                 ? ""

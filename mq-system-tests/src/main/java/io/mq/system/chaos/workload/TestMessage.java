@@ -15,7 +15,10 @@ public record TestMessage(long seed, int producer, long sequence) {
     private static final int SMALL_BYTES_MAX = 300;
     private static final int MEDIUM_BYTES_MAX = 60_000;
 
-    /** Some messages are large enough that the journal stores only a reference to them. */
+    /**
+     * The size limit of the occasional large message. Such messages test the path on which the server writes directly
+     * to a segment and journals only a reference.
+     */
     private static final int LARGE_BYTES_MAX = 400_000;
 
     public ByteString payload() {
@@ -35,7 +38,10 @@ public record TestMessage(long seed, int producer, long sequence) {
         return random.nextInt(dice < 20 ? MEDIUM_BYTES_MAX : SMALL_BYTES_MAX);
     }
 
-    /** Returns the message that a payload's header identifies. Use {@link #is} to verify the rest of the payload. */
+    /**
+     * Reads the producer and sequence number from the start of a payload, and returns the corresponding message. Use
+     * {@link #is} to verify the rest of the payload.
+     */
     public static TestMessage claimedBy(ByteString payload, long seed) {
         ByteBuffer header = payload.asReadOnlyByteBuffer();
         return header.remaining() < HEADER_BYTES

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Producers and consumers, with a record of what the servers acknowledged. Only the run's thread calls this interface;
- * the clients have their own threads.
+ * The producers and consumers of a chaos run, with a record of what the servers acknowledged. The clients have their
+ * own threads, but only the thread that drives the run calls this interface.
  */
 public interface Workload {
 
@@ -36,7 +36,8 @@ public interface Workload {
     default void resume(List<String> addresses, Login login, Findings findings) {}
 
     /**
-     * Waits until the newly started clients have had some work acknowledged, so that the next kill puts data at risk.
+     * Waits until the server has acknowledged some work of the newly started clients. Killing the server earlier would
+     * test nothing, because there would be no new data to lose.
      */
     default void awaitWork(Findings findings) {}
 
@@ -60,7 +61,7 @@ public interface Workload {
     /** Returns the acknowledged end offset of each partition. */
     List<Long> acknowledgedEnds();
 
-    /** Returns the number of duplicates that were found and are allowed. */
+    /** Returns the number of acceptable duplicates found, which come from retries by non-idempotent producers. */
     long duplicated();
 
     default QueueReport queueReport() {

@@ -28,7 +28,7 @@ class FailedCallTest {
         "DATA_LOSS,          500, CORRUPT_DATA,    bad checksum,           WRONG",
         "INTERNAL,           500, INTERNAL,        beyond a limit,         WRONG"
     })
-    void bothApisAreJudgedAlike(Status.Code code, int httpStatus, String reason, String text, Kind kind) {
+    void classifiesGrpcAndRestFailures(Status.Code code, int httpStatus, String reason, String text, Kind kind) {
         FailedCall grpc = FailedCall.of(StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(code.value())
                 .setMessage(text)
@@ -44,7 +44,7 @@ class FailedCallTest {
     }
 
     @Test
-    void unknownStatusIsWrongUnlessTheClientsOwnTransportMadeIt() {
+    void unknownStatusIsADefectUnlessCausedByClientTransport() {
         assertThat(FailedCall.of(Status.UNKNOWN.asRuntimeException()).kind()).isEqualTo(Kind.WRONG);
         Status broken = Status.UNKNOWN.withCause(new ClosedChannelException());
         assertThat(FailedCall.of(broken.asRuntimeException()).kind()).isEqualTo(Kind.UNANSWERED);

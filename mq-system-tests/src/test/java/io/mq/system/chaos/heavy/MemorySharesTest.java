@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class MemorySharesTest {
 
     @Test
-    void shareIsExceededOnceItIsMoreThanOneRequestOverItsLimit() {
+    void reportsOnlySharesBeyondTheAllowedOvershoot() {
         JsonObject node = JsonParser.parseString("""
                 {"memory": [
                   {"name": "journal", "limitBytes": 33554432, "usedBytes": 41943040},
@@ -22,7 +22,7 @@ class MemorySharesTest {
     }
 
     @Test
-    void versionWithoutSharesExceedsNone() {
+    void reportsNothingForVersionWithoutMemoryShares() {
         assertThat(MemoryShares.findExceeded(new JsonObject())).isEmpty();
     }
 }

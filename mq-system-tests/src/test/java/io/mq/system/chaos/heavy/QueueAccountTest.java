@@ -18,7 +18,7 @@ class QueueAccountTest {
         "a message has vanished,                   3, 5, 1, 0, true",
         "a message was removed,                    3, 4, 2, 1, true"
     })
-    void everyPublishedMessageIsOpenOrAcknowledged(
+    void groupStatisticsMustMatchPublishesAndAcks(
             String name, long done, long ready, long dead, long removed, boolean isBreach) {
         QueueAccount account = new QueueAccount("g", () -> 10);
         account.sendingAcks(5);

@@ -23,7 +23,7 @@ class RoundTest {
     }
 
     @Test
-    void busyServerIsAskedAgainAndALimitEndsTheClientWithoutAFinding() {
+    void clientRetriesWhenBusyAndStopsAtALimitWithoutFailingTheRun() {
         runClientThatGets(
                 FailedCall.of("POST /", 429, "{\"reason\":\"BROKER_BUSY\"}"),
                 FailedCall.of("POST /", 429, "{\"reason\":\"LIMIT_REACHED\"}"));
@@ -33,7 +33,7 @@ class RoundTest {
     }
 
     @Test
-    void internalErrorFailsTheRunAndTheReportSaysHowToRepeatIt() {
+    void internalErrorFailsTheRunAndReportsTheSeed() {
         runClientThatGets(Status.INTERNAL.withDescription("oops").asRuntimeException());
 
         HeavyReport report = new HeavyReport(100, 3, 0, 0, round.findings(), List.of("r3.0-many-roles"), "/logs");

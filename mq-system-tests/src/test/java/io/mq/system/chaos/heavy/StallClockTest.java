@@ -11,7 +11,7 @@ class StallClockTest {
     private final StallClock clock = new StallClock(now::get);
 
     @Test
-    void longestDeliveryCountsAndTimeBetweenMessagesDoesNot() {
+    void measuresHighestLatencyAndIgnoresIdleTime() {
         for (long nanos : new long[] {3, 7, 5}) {
             clock.sending();
             now.addAndGet(nanos);
@@ -22,7 +22,7 @@ class StallClockTest {
     }
 
     @Test
-    void messageThatNeverArrivesCountsUntilTheKill() {
+    void undeliveredMessageIsTimedUntilTheClockStops() {
         clock.sending();
         now.addAndGet(9);
         clock.stop();

@@ -44,19 +44,19 @@ class TopicLedgerTest {
     }
 
     @Test
-    void unacknowledgedMessagesMayStandBetweenAcknowledgedOnes() {
+    void allowsUnacknowledgedMessagesBetweenAcknowledgedOnes() {
         assertThat(compareWith(stored(0, 1, MESSAGE), stored(1, 1, MESSAGE), stored(2, 3, MESSAGE)))
                 .isEmpty();
         assertThat(ledger.messages()).isEqualTo(4);
     }
 
     @Test
-    void missingBatchIsNamed() {
+    void reportsMissingBatch() {
         assertThat(compareWith(stored(0, 1, MESSAGE))).hasValue("t/0: the batch acknowledged at offset 2 is missing");
     }
 
     @Test
-    void changedHeaderIsNamed() {
+    void reportsChangedHeader() {
         Record changed = MESSAGE.toBuilder().putHeaders("region", "us").build();
         assertThat(compareWith(stored(0, 1, changed), stored(2, 3, MESSAGE)))
                 .hasValue("t/0: the batch acknowledged at offset 0 is different");
@@ -65,7 +65,7 @@ class TopicLedgerTest {
     }
 
     @Test
-    void offsetThatWasAcknowledgedTwiceIsNamed() {
+    void reportsOffsetAcknowledgedTwice() {
         ledger.acknowledged(0, 0, MESSAGE);
         assertThat(compareWith(stored(0, 1, MESSAGE), stored(2, 3, MESSAGE)))
                 .hasValue("t/0: offset 0 was acknowledged twice");

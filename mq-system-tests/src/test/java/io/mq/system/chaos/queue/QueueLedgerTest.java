@@ -75,7 +75,10 @@ class QueueLedgerTest {
                 .build());
     }
 
-    /** Audits twice, to check that no finding is counted twice. */
+    /**
+     * Returns the violation counts, such as "1 lost". The audit runs twice, to check that a repeated audit does not
+     * count a violation again.
+     */
     private List<String> found() {
         ledger.audit(true, findings);
         ledger.audit(true, findings);
@@ -89,7 +92,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void missingMessageIsLostAtOnceAndAScheduledOneWhenAllIsDue() {
+    void missingMessageCountsAsLostUnlessItMayStillBeScheduled() {
         ledger.published(new TestMessage(SEED, 0, 0), PublishResponse.getDefaultInstance());
         ledger.published(
                 new TestMessage(SEED, 0, 1),
@@ -101,14 +104,14 @@ class QueueLedgerTest {
     }
 
     @Test
-    void messageThatIsNeverDeliveredIsLost() {
+    void undeliveredMessageCountsAsLost() {
         store(1);
 
         assertThat(found()).containsExactly("1 lost");
     }
 
     @Test
-    void messageWhoseOnlyAckWasRefusedIsLost() {
+    void messageWithOnlyARefusedAckCountsAsLost() {
         store(1);
         failAck(deliver(0, 1), "LEASE_LOST");
 
@@ -116,7 +119,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void unansweredAckExcusesNothingOnceTheMessageHasComeAgain() {
+    void unconfirmedAckIsDisregardedAfterRedelivery() {
         store(1);
         ledger.settling(deliver(0, 1), Action.ACK);
         deliver(0, 2);
@@ -125,7 +128,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void deliveryWithAnotherContentIsLost() {
+    void deliveryWithWrongContentCountsAsLost() {
         store(1);
         settle(ledger.delivered(message(1).setOffset(0).build(), streamOpenedAt), Action.ACK);
 
@@ -133,7 +136,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void rejectedMessageWithoutADeadLetterIsLost() {
+    void rejectedMessageWithoutDeadLetterCountsAsLost() {
         store(1);
         settle(deliver(0, 1), Action.REJECT);
 
@@ -141,7 +144,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void ackWithAnUnknownOutcomeMayHaveCountedOrNot() {
+    void ackWithUnknownOutcomeAllowsEitherResult() {
         store(2);
         MessageHistory.Delivery counted = deliver(0, 1);
         failAck(counted, "NOT_LEADER");
@@ -153,7 +156,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void laterAttemptThanTheAckedOneIsRedeliveredWheneverItIsSeen() {
+    void attemptAfterTheAckedAttemptIsAlwaysAViolation() {
         store(2);
         settle(deliver(0, 1), Action.ACK);
         deliver(0, 2);
@@ -164,7 +167,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void sameAttemptOrTokenAgainIsRedelivered() {
+    void repeatedAttemptNumberOrTokenIsAViolation() {
         store(2);
         settle(deliver(0, 1), Action.ACK);
         deliver(0, 1);
@@ -175,7 +178,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void earlierAttemptIsRedeliveredWhereItWasAskedForAfterTheAckOrIsAckedToo() {
+    void earlierAttemptIsAViolationIfRequestedAfterAckOrAlsoAcked() {
         store(2);
         settle(deliver(0, 2), Action.ACK);
         deliver(0, 1, "anew", ledger.now());
@@ -186,7 +189,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void earlierAttemptThatASlowWorkerSeesLateIsNoFault() {
+    void slowWorkerMaySeeEarlierAttemptAfterTheAck() {
         store(2);
         settle(deliver(0, 2), Action.ACK);
         settle(deliver(1, 1), Action.ACK);
@@ -196,7 +199,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void whatIsReleasedOrTakenBackComesWithTheSameAttempt() {
+    void releasedOrRevokedLeaseMayRepeatItsAttemptNumber() {
         store(1);
         ledger.settling(deliver(0, 1), Action.RELEASE);
         ledger.mayBeTakenBack(deliver(0, 1));
@@ -206,7 +209,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void messageThatComesWhileTheOneBeforeIsHeldIsReordered() {
+    void deliveryWhilePredecessorIsLeasedCountsAsReordered() {
         store(2);
         MessageHistory.Delivery first = deliver(0, 1);
         settle(deliver(1, 1), Action.ACK);
@@ -216,7 +219,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void messageThatComesBetweenAttemptsOfTheOneBeforeIsReordered() {
+    void deliveryBetweenPredecessorAttemptsCountsAsReordered() {
         store(2);
         ledger.settling(deliver(0, 1), Action.ACK);
         settle(deliver(1, 1), Action.ACK);
@@ -226,7 +229,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void messageThatJoinsTheTopicTwiceIsReordered() {
+    void messageStoredTwiceCountsAsReordered() {
         store(1);
         Message twin = message(0).setOffset(1).build();
         ledger.stored(twin);
@@ -237,7 +240,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void keyGoesOnAfterEachKindOfDeath() {
+    void everyDeadLetterCauseUnblocksTheKey() {
         store(4);
         ledger.settling(deliver(0, 1), Action.REJECT);
         settle(deliver(1, MessageHistory.ATTEMPTS_MAX), Action.NACK);
@@ -250,7 +253,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void secondDeadLetterIsWrong() {
+    void duplicateDeadLetterIsAViolation() {
         store(1);
         settle(deliver(0, 1), Action.REJECT);
         deadLetter(0, "rejected", 1);
@@ -260,7 +263,7 @@ class QueueLedgerTest {
     }
 
     @Test
-    void deadLetterIsWrongAfterAnAckBeforeTheLastAttemptOrWithoutAReject() {
+    void deadLetterWithoutValidCauseIsAViolation() {
         store(3);
         settle(deliver(0, MessageHistory.ATTEMPTS_MAX), Action.ACK);
         deadLetter(0, "lease_expired", MessageHistory.ATTEMPTS_MAX);
