@@ -70,7 +70,9 @@ public final class GrpcServer implements Closeable {
 
     private static final Logger LOG = System.getLogger(GrpcServer.class.getName());
 
-    /** The shortest interval between a client's keepalive pings. gRPC closes connections that ping more often. */
+    /**
+     * The shortest allowed interval between a client's keepalive pings. gRPC disconnects clients that ping more often.
+     */
     private static final Duration CLIENT_KEEPALIVE_MIN = Duration.ofSeconds(1);
 
     /** The timeout for each shutdown step after the grace period. These steps are quick unless a thread hangs. */
@@ -80,8 +82,9 @@ public final class GrpcServer implements Closeable {
     private static final Duration LOST_SESSIONS_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * Bounds the bytes written to a socket in one system call. With Netty's default of 64 KiB, delivery costs both
-     * sides 25% more CPU time. Larger values gain nothing, and hold more memory for a client that has stopped reading.
+     * Netty's write buffer limits, which bound the bytes written to a socket in one system call. With the default of 64
+     * KiB, the server and the client need 25% more CPU time for delivery. Limits above those set here are no faster,
+     * and waste memory on clients that have stopped reading.
      */
     private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(128 << 10, 256 << 10);
 

@@ -281,7 +281,7 @@ class AccessTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyCallIsAnsweredAsItsCallerMay() {
+    Stream<DynamicTest> everyCallEnforcesPermissions() {
         Stream<MethodDescriptor<?, ?>> methods = Stream.concat(
                 MessageQueueServiceGrpc.getServiceDescriptor().getMethods().stream(),
                 AdminServiceGrpc.getServiceDescriptor().getMethods().stream());
@@ -298,10 +298,10 @@ class AccessTest {
             assertThat(call(method, wrong)).as(wrong).isEqualTo(Code.UNAUTHENTICATED);
         }
         assertThat(call(method, basic("stranger", "right")))
-                .as("without the right")
+                .as("without permission")
                 .isEqualTo(FOR_EVERY_USER.contains(method.getBareMethodName()) ? Code.OK : Code.PERMISSION_DENIED);
         assertThat(call(method, basic("admin", "right")))
-                .as("with the right")
+                .as("with permission")
                 .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
     }
 
@@ -337,7 +337,7 @@ class AccessTest {
             call.halfClose();
         }
         if (method.getBareMethodName().equals("Subscribe")) {
-            // There is no message to deliver, so an authorized call stays open without a response.
+            // The topic is empty, so an authorized Subscribe call gets no response. Treat silence as success.
             response.completeOnTimeout(Code.OK, 300, TimeUnit.MILLISECONDS);
         }
         Code code = response.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -369,7 +369,7 @@ class AccessTest {
     }
 
     @Test
-    void probesNeedNoUser() {
+    void healthChecksNeedNoAuthentication() {
         assertThat(HealthGrpc.newBlockingStub(server.channel())
                         .check(HealthCheckRequest.getDefaultInstance())
                         .getStatus())
@@ -377,7 +377,7 @@ class AccessTest {
     }
 
     @Test
-    void openStreamEndsWhenItsRuleIsGone() {
+    void openStreamEndsWhenItsAccessRuleIsDeleted() {
         AccessRule rule = new AccessRule(true, Subject.user("stranger"), Permission.parse("consume topic:orders"));
         put(rule.toEntry());
         SubscribeClient tail = subscribe("stranger");
@@ -389,7 +389,7 @@ class AccessTest {
 
     @Test
     @Tag("slow")
-    void openStreamsEndWithTheirPasswordOrToken() {
+    void openStreamsEndWhenPasswordChangesOrTokenIsDeleted() {
         put(new User("reader", hash("right"), Set.of("consumer"), ""));
         AccessEntry token = AccessToken.of("mq_job", "admin", "job", Instant.EPOCH, Optional.empty(), List.of())
                 .toEntry();
@@ -412,7 +412,7 @@ class AccessTest {
         SubscribeClient other = subscribe("admin");
 
         assertThat(call(ping, "Bearer mq_" + "x".repeat(36_000))).isEqualTo(Code.UNAUTHENTICATED);
-        // HTTP/2 itself refuses headers beyond the size that the server has announced.
+        // This token exceeds the server's header size limit, so HTTP/2 itself rejects it and the code is INTERNAL.
         assertThat(call(ping, "Bearer mq_" + "x".repeat(1 << 20))).isEqualTo(Code.INTERNAL);
 
         assertThat(call(ping, basic("admin", "right"))).isEqualTo(Code.OK);
@@ -421,7 +421,7 @@ class AccessTest {
 
     @Test
     @Tag("slow")
-    void quotaSlowsStreamsDownAndRefusesSingleCalls() throws Exception {
+    void quotaThrottlesStreamsAndRejectsUnaryCalls() throws Exception {
         put(new io.mq.core.access.Quota(
                         Subject.user("stranger"),
                         Map.of(QuotaLimit.PUBLISH_BYTES, 100_000L, QuotaLimit.CONSUME_BYTES, 100_000L))

@@ -73,9 +73,10 @@ class ArchitectureTest {
                                     .contains(call.getName())));
 
     /**
-     * A future's continuation must name its executor. Otherwise it runs on the common pool or on the thread that
-     * completes the future, which is often the journal thread. The exempt classes only hand work over to the event loop
-     * or wait for memory. The auth interceptor reads a future that is already complete.
+     * Every dependent stage of a future must specify an executor. Otherwise the stage runs on the common pool or on the
+     * thread that completes the future, which is often the journal thread. {@code Inbox} and {@code OutboundFlow} are
+     * exempt, because their stages do very little work. {@code AuthInterceptor} may call {@code handle}, because its
+     * future is already complete.
      */
     @ArchTest
     static final ArchRule everyContinuationNamesItsExecutor = noClasses()

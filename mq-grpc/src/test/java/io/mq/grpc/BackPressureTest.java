@@ -27,7 +27,10 @@ class BackPressureTest {
 
     private static final int MESSAGE_BYTES = 1000;
 
-    /** Allows two extra messages: one is sent whole even if the window is almost full, and one may be in transit. */
+    /**
+     * The most messages that may be sent to a client that does not read. The two extra messages allow for one that
+     * crosses the buffer limit and one in transit.
+     */
     private static final long SENT_UNREAD_MAX = (WINDOW + READY_BYTES) / MESSAGE_BYTES + 2;
 
     @RegisterExtension
@@ -38,7 +41,7 @@ class BackPressureTest {
     }
 
     @Test
-    void subscriberThatNeverReadsIsSentWhatItsWindowHoldsAndNoMore() throws Exception {
+    void deliveryToStalledSubscriberIsLimitedByFlowControlWindow() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 2000, MESSAGE_BYTES);
         SubscribeClient.notReading(MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "c"));
@@ -71,7 +74,7 @@ class BackPressureTest {
     }
 
     @Test
-    void subscriberThatTakesOneAtATimeGetsEachWhenItAsks() {
+    void subscriberReceivesOneMessagePerRequest() {
         server.createTopic("t", 1);
         SubscribeClient tail = SubscribeClient.notReading(server.calls(), Requests.reader("t"));
         for (int i = 0; i < 5; i++) {
@@ -85,7 +88,7 @@ class BackPressureTest {
     }
 
     @Test
-    void oneMessageLargerThanTheWindowGetsThrough() {
+    void messageLargerThanFlowControlWindowIsDelivered() {
         server.createTopic("t", 1);
         var unused = server.queue()
                 .publish(Requests.message("t", new byte[1_000_000]).build());
@@ -97,10 +100,9 @@ class BackPressureTest {
     }
 
     @Test
-    void aThousandSubscribersThatNeverReadCostLittleAndDoNotSlowOneThatDoes() throws Exception {
+    void thousandStalledSubscribersUseLittleMemoryAndDoNotBlockOthers() throws Exception {
         int slowOnes = 1000;
-        // The memory allowed per call includes the client side of each call, which runs in this JVM and buffers a whole
-        // window.
+        // The limit is generous, because the clients run in this JVM too, and each call buffers a whole window there.
         int bytesMaxEach = 256 << 10;
         server.createTopic("t", 1);
         server.fill("t", 2000, MESSAGE_BYTES);

@@ -71,7 +71,7 @@ class CompressedRequestsTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyCallTakesThem(Way way) throws Exception {
+    void publishAndConsumeCallsAcceptGzipRequests(Way way) throws Exception {
         MessageQueueServiceBlockingStub queue = at(way).queue().withCompression("gzip");
         MessageQueueServiceStub calls = at(way).calls().withCompression("gzip");
         String large = large();
@@ -116,7 +116,7 @@ class CompressedRequestsTest {
     /** Deflate is the other codec that the Python, C++ and Node clients offer. */
     @ParameterizedTest
     @EnumSource
-    void deflateIsTakenToo(Way way) {
+    void acceptsDeflateRequests(Way way) {
         ManagedChannel channel = compressing(at(way), "deflate", DeflaterOutputStream::new);
         MessageQueueServiceBlockingStub queue = ServerFixture.queue(channel).withCompression("deflate");
 
@@ -128,7 +128,7 @@ class CompressedRequestsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsNotCompressedAsItSaysIsTheClientsFault(Way way) {
+    void rejectsRequestFalselyLabeledAsGzip(Way way) {
         // The request is labeled as gzip but is not compressed.
         ManagedChannel channel = compressing(at(way), "gzip", Function.identity());
         MessageQueueServiceBlockingStub queue = ServerFixture.queue(channel).withCompression("gzip");
@@ -139,7 +139,7 @@ class CompressedRequestsTest {
                 .isZero();
     }
 
-    /** 200 MiB of zeros are 200 KiB on the wire. */
+    /** Sends a compression bomb: 200 MiB of zeros, which take only 200 KiB on the wire. */
     @ParameterizedTest
     @EnumSource
     void decompressionStopsAtTheRequestSizeLimit(Way way) {
@@ -196,7 +196,7 @@ class CompressedRequestsTest {
 
     /** A small compressed request must not be charged as if it had the maximum size. */
     @Test
-    void manySmallRequestsAreForwardedConcurrently() throws Exception {
+    void forwardedCompressedRequestIsCountedAtItsDecompressedSize() throws Exception {
         MessageQueueServiceBlockingStub queue = front.queue().withCompression("gzip");
         var unused = queue.publish(Requests.message("t", "connected").build());
         long before = front.broker().status().counters().forwarded().bytes();

@@ -46,7 +46,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionBeyondTheLimitIsClosedAndTheOthersGoOn() throws IOException {
+    void connectionAboveLimitIsClosedWithoutAffectingOthers() throws IOException {
         assertOthersGoOn();
         try (RawHttp2 second = RawHttp2.connect(server.address()).awaitSettings();
                 RawHttp2 third = RawHttp2.connect(server.address()).awaitSettings()) {
@@ -61,11 +61,11 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionThatIsClosedMakesRoomForAnother() throws IOException {
+    void closedConnectionNoLongerCountsTowardsLimit() throws IOException {
         assertOthersGoOn();
         for (int round = 0; round < 3; round++) {
             List<RawHttp2> full = new ArrayList<>();
-            // The server may not have noticed yet that the connections of the previous iteration are closed.
+            // Retry, because the server may not have noticed yet that the previous iteration closed its connections.
             await().until(() -> {
                 tryToConnect().ifPresent(full::add);
                 return full.size() == CONNECTIONS_MAX - 1;
@@ -86,7 +86,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void callBeyondTheLimitOfAConnectionIsRefusedAndTheConnectionGoesOn() throws IOException {
+    void callAboveLimitIsRejectedAndConnectionStaysOpen() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int call = 0; call <= CALLS_MAX; call++) {
                 connection.beginCall(2 * call + 1, PUBLISH);
@@ -106,7 +106,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void clientThatKeepsToTheLimitWaitsForItsOwnCallsAndOthersDoNot() {
+    void callLimitBlocksOnlyTheConnectionThatReachedIt() {
         server.createTopic("t", 1);
         for (int i = 0; i < CALLS_MAX; i++) {
             server.subscribe(Requests.reader("t"));
@@ -124,7 +124,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionThatResetsTooManyCallsIsClosedAndTheOthersGoOn() throws IOException {
+    void connectionWithTooManyResetsIsClosedWithoutAffectingOthers() throws IOException {
         assertOthersGoOn();
         try (RawHttp2 attacker = RawHttp2.connect(server.address()).awaitSettings()) {
             assertThat(resetMany(attacker, 2 * RESETS_MAX))
@@ -137,13 +137,13 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void connectionThatResetsAFewCallsStays() throws IOException {
+    void connectionWithinResetLimitStaysOpen() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int call = 0; call < RESETS_MAX; call++) {
                 connection.beginCall(2 * call + 1, PUBLISH);
                 connection.reset(2 * call + 1);
             }
-            // The connection is still served: a call over the limit is refused as usual.
+            // Check that the connection is still alive: exceed the limit on calls, and expect the server to respond.
             for (int call = RESETS_MAX; call <= RESETS_MAX + CALLS_MAX; call++) {
                 connection.beginCall(2 * call + 1, PUBLISH);
             }
@@ -155,7 +155,7 @@ class ConnectionLimitsTest {
     /** This test pings about once a second, far more often than the 30 s interval that the documentation recommends. */
     @Test
     @Tag("slow")
-    void clientMayAskOnceASecondWhetherTheServerIsThere() throws IOException {
+    void allowsOneKeepalivePingPerSecond() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int i = 0; i < 4; i++) {
                 await().pollDelay(Duration.ofMillis(1100)).until(() -> true);
@@ -166,14 +166,14 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void clientThatAsksWithoutEndIsDisconnected() throws IOException {
+    void pingFloodClosesConnection() throws IOException {
         try (RawHttp2 connection = RawHttp2.connect(server.address()).awaitSettings()) {
             try {
                 for (int i = 0; i < 10; i++) {
                     connection.ping();
                 }
             } catch (SocketException closedMeanwhile) {
-                // The server's GOAWAY can still be read.
+                // The server has closed the connection, as expected. Its GOAWAY frame can still be read.
             }
             assertThat(connection.await(RawHttp2.GOAWAY))
                     .hasValueSatisfying(goAway -> assertThat(goAway.error()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM));
@@ -187,7 +187,7 @@ class ConnectionLimitsTest {
                 connection.reset(2 * call + 1);
             }
         } catch (SocketException closedMeanwhile) {
-            // The frames that the server sent earlier can still be read.
+            // The server has closed the connection, as expected. Its GOAWAY frame can still be read.
         }
         return connection.await(RawHttp2.GOAWAY);
     }

@@ -58,7 +58,7 @@ class ConsumeTest {
     }
 
     @Test
-    void batchesArriveAsTheirProducerMadeThem() throws Exception {
+    void batchesAreDeliveredUnchanged() throws Exception {
         RecordBatch sent = ProducedBatches.compressed("a", "b");
         publish(sent);
         publish(ProducedBatches.of("c"));
@@ -81,7 +81,7 @@ class ConsumeTest {
     }
 
     @Test
-    void newMessagesAreTailed() throws Exception {
+    void newMessagesAreDeliveredAsTheyArePublished() throws Exception {
         ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, MUCH);
         consumer.nextAssigned();
@@ -92,7 +92,7 @@ class ConsumeTest {
     }
 
     @Test
-    void nothingIsSentWithoutCreditAndNoMoreThanItsBatch() throws Exception {
+    void deliveryRequiresCreditAndExceedsItByAtMostOneBatch() throws Exception {
         for (int i = 0; i < 5; i++) {
             publish(ProducedBatches.of("a" + i, "b" + i));
         }
@@ -119,7 +119,7 @@ class ConsumeTest {
     }
 
     @Test
-    void creditOfBytesLetsOneBatchOfAnySizePass() throws Exception {
+    void positiveByteCreditAllowsOneBatchOfAnySize() throws Exception {
         publish(ProducedBatches.of("x".repeat(500_000)));
         publish(ProducedBatches.of("y"));
         ConsumeClient consumer = join("c1");
@@ -131,7 +131,7 @@ class ConsumeTest {
     }
 
     @Test
-    void groupGoesOnWhereItHasCommitted() throws Exception {
+    void groupResumesFromCommittedOffset() throws Exception {
         publish(ProducedBatches.of("a", "b", "c"));
         ConsumeClient first = join("c1");
         first.credit(MUCH, MUCH);
@@ -152,7 +152,7 @@ class ConsumeTest {
     }
 
     @Test
-    void partitionGoesToTheNextConsumerWhenItWasReleased() throws Exception {
+    void revokedPartitionIsReassignedOnlyAfterRelease() throws Exception {
         server.createTopic("wide", 2);
         ConsumeClient first = ConsumeClient.join(server.calls(), "g", "c1", "wide");
         first.credit(MUCH, MUCH);
@@ -168,7 +168,7 @@ class ConsumeTest {
         Assigned moved = revoked.getPartition() == one.getPartition() ? one : other;
         await().during(Duration.ofMillis(300))
                 .until(() -> second.pending().stream().noneMatch(ConsumeResponse::hasAssigned));
-        // The consumer may still commit the messages that it has received.
+        // Until it releases the revoked partition, the consumer may still commit offsets for it.
         assertThat(first.commit(moved, 1).getCommittedOffset()).isEqualTo(1);
         first.release(revoked);
 
@@ -180,7 +180,7 @@ class ConsumeTest {
     }
 
     @Test
-    void partitionOfAConsumerThatIsGoneGoesToTheNext() throws Exception {
+    void partitionIsReassignedWhenConsumerDisconnects() throws Exception {
         ConsumeClient first = join("c1");
         first.nextAssigned();
         ConsumeClient second = join("c2");
@@ -189,7 +189,7 @@ class ConsumeTest {
     }
 
     @Test
-    void seekSendsAgainUnderANewGenerationAndFencesCommitsOfTheOld() throws Exception {
+    void seekRedeliversInNewGenerationAndFencesStaleCommits() throws Exception {
         publish(ProducedBatches.of("a", "b"));
         ConsumeClient consumer = join("c1");
         consumer.credit(MUCH, MUCH);
@@ -215,7 +215,7 @@ class ConsumeTest {
     }
 
     @Test
-    void commitOfWhatWasNeverSentIsRefused() throws Exception {
+    void rejectsCommitOfUndeliveredMessages() throws Exception {
         publish(ProducedBatches.of("a"));
         ConsumeClient consumer = join("c1");
         Assigned assigned = consumer.nextAssigned();
@@ -239,7 +239,7 @@ class ConsumeTest {
     }
 
     @Test
-    void readerWithoutAGroupReadsEverythingAndCommitsNothing() throws Exception {
+    void consumerWithoutGroupCanReadButNotCommit() throws Exception {
         publish(ProducedBatches.of("a"));
         ConsumeClient reader = ConsumeClient.open(server.calls());
         reader.init(ConsumeInit.newBuilder().addTopics("t").build());
@@ -250,7 +250,7 @@ class ConsumeTest {
     }
 
     @Test
-    void idleConsumerHearsFromTheServerWithTheEnds() throws Exception {
+    void idleConsumerReceivesHeartbeatsWithEndOffsets() throws Exception {
         publish(ProducedBatches.of("a", "b"));
         ConsumeClient consumer = join("");
         consumer.nextAssigned();
@@ -303,7 +303,7 @@ class ConsumeTest {
     }
 
     @Test
-    void consumersThatStopReadingWithCreditOpenHoldUpNobody() throws Exception {
+    void stalledConsumersWithCreditDoNotBlockOthers() throws Exception {
         String payload = "x".repeat(100_000);
         for (int i = 0; i < 200; i++) {
             publish(ProducedBatches.of(payload));

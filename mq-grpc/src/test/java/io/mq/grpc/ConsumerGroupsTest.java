@@ -31,7 +31,7 @@ class ConsumerGroupsTest {
     }
 
     @Test
-    void descriptionOfALiveGroupTellsMembersPartitionsPositionsAndLag() {
+    void activeGroupDescriptionIncludesMembersPartitionsPositionsAndLag() {
         server.createTopic("t", 2);
         Instant before = Instant.now().minusMillis(1);
         for (int i = 0; i < 3; i++) {
@@ -69,7 +69,7 @@ class ConsumerGroupsTest {
     }
 
     @Test
-    void groupWithoutMembersIsDescribedByWhatItHasCommitted() {
+    void emptyGroupDescriptionListsPartitionsWithCommittedOffsets() {
         server.createTopic("a", 1);
         server.createTopic("b", 1);
         server.publish("a", "x");
@@ -91,7 +91,7 @@ class ConsumerGroupsTest {
     }
 
     @Test
-    void memberThatReadsAnotherTopicIsDescribedToo() {
+    void groupDescriptionIncludesMembersOfAllTopics() {
         server.createTopic("a", 1);
         server.createTopic("b", 1);
         server.subscribe(Requests.member("a", "g", "c"));

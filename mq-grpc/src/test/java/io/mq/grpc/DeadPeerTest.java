@@ -28,7 +28,7 @@ class DeadPeerTest {
     final ServerFixture server = ServerFixture.with("mq.grpc.keepalive-time=10s", "mq.grpc.keepalive-timeout=500ms");
 
     @Test
-    void silentConnectionsAreGivenUpAndTheirPartitionsGoToOthers() throws IOException {
+    void unresponsiveConnectionsAreClosedAndTheirPartitionsReassigned() throws IOException {
         server.createTopic("t", 1);
         server.publish("t", "m0");
         server.publish("t", "m1");
@@ -65,9 +65,9 @@ class DeadPeerTest {
         }
     }
 
-    /** gRPC pings at most once every ten seconds, regardless of the configured interval. */
+    /** gRPC pings at most once every ten seconds, so it would silently ignore a shorter keepalive time. */
     @Test
-    void keepaliveTimeThatWouldHaveNoEffectIsRefused() {
+    void rejectsKeepaliveTimeBelowGrpcMinimum() {
         assertThatThrownBy(() -> Configuration.read(
                         Set.of(), key -> key.equals("mq.grpc.keepalive-time") ? Optional.of("9s") : Optional.empty()))
                 .isInstanceOf(StartupException.class)

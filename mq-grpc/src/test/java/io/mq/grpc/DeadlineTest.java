@@ -29,7 +29,7 @@ class DeadlineTest {
     }
 
     @Test
-    void publishThatTheDiskHoldsUpEndsAtItsDeadline() {
+    void publishBlockedOnFsyncFailsAtItsDeadline() {
         server.disk().holdFsyncs();
 
         assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(server.channel())
@@ -39,7 +39,7 @@ class DeadlineTest {
     }
 
     @Test
-    void publishWhoseDeadlineHasPassedMayBeStoredAllTheSameAndDisturbsNobody() {
+    void expiredPublishMayBeStoredAndDoesNotAffectOtherCalls() {
         server.disk().holdFsyncs();
         for (int i = 0; i < 10; i++) {
             assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(server.channel())
@@ -59,7 +59,7 @@ class DeadlineTest {
     }
 
     @Test
-    void cancelledPublishesAreForgottenByTheirCallerAndDisturbNobody() throws Exception {
+    void cancelledPublishesDoNotAffectOtherCalls() throws Exception {
         server.disk().holdFsyncs();
         List<Future<PublishResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -89,18 +89,19 @@ class DeadlineTest {
     }
 
     @Test
-    void subscriptionsThatAreCancelledAtOnceLeaveNothingBehind() {
+    void immediatelyCancelledSubscriptionsDoNotLeak() {
         server.publish("t", "x");
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             for (int i = 0; i < 300; i++) {
                 server.subscribe(i % 2 == 0 ? Requests.reader("t") : Requests.member("t", "g", "c" + i))
                         .cancel();
             }
-            // This call follows the earlier calls on the same connection, so the server handles it after them.
+            // Use a publish as a barrier. It shares the subscriptions' connection, so the server handles it after them.
             server.publish("t", "y");
 
             await().until(() -> server.broker().status().subscriptions() == 0);
-            // The group may still exist if its start offsets were stored before its members left.
+            // Check only that the group has no members. The group itself remains if it stored its start offsets in
+            // time.
             assertThat(server.broker().groups().names())
                     .allSatisfy(group -> assertThat(
                                     server.broker().groups().describe(group).members())

@@ -19,7 +19,7 @@ class DefaultLimitsTest {
     final ServerFixture server = ServerFixture.with("mq.journal.file-bytes=64MiB", "mq.limits.message-bytes-max=8MiB");
 
     @Test
-    void messageOfEightMebibytesIsTakenAndOneByteMoreIsNot() {
+    void maximumMessageSizeIsExactlyEightMebibytes() {
         byte[] payload = new byte[EIGHT_MIB];
         Arrays.fill(payload, (byte) 0x5A);
         server.createTopic("t", 1);

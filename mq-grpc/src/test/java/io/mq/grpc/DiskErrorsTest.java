@@ -28,7 +28,7 @@ class DiskErrorsTest {
     final ServerFixture full = ServerFixture.with("mq.storage.free-bytes-min=1024GiB");
 
     @Test
-    void messageThatFailsItsChecksumIsNotDeliveredButDataLoss() throws IOException {
+    void checksumMismatchEndsSubscriptionWithDataLoss() throws IOException {
         server.createTopic("t", 1);
         for (String payload : new String[] {"sound", "damaged", "behind it"}) {
             server.publish("t", payload);
@@ -57,7 +57,7 @@ class DiskErrorsTest {
     }
 
     @Test
-    void publishingWithTooLittleFreeDiskIsRefusedAndEverythingElseGoesOn() {
+    void lowDiskSpaceRejectsPublishesButAllowsCommitsAndSubscriptions() {
         full.createTopic("t", 1);
 
         assertThatCall(() -> full.publish("t", "x"))

@@ -44,7 +44,7 @@ class FetchTest {
     }
 
     @Test
-    void storedBatchesComeAsTheyAre() throws Exception {
+    void fetchReturnsStoredBatchesUnchanged() throws Exception {
         RecordBatch sent = ProducedBatches.compressed("a", "b");
         publish(sent);
         publish(ProducedBatches.of("c"));
@@ -62,7 +62,7 @@ class FetchTest {
     }
 
     @Test
-    void answerStaysBelowItsBoundExceptForOneBatch() {
+    void fetchRespectsByteLimitButReturnsAtLeastOneBatch() {
         for (int i = 0; i < 5; i++) {
             publish(ProducedBatches.of("x".repeat(1000)));
         }
@@ -73,7 +73,7 @@ class FetchTest {
     }
 
     @Test
-    void waitingFetchIsAnsweredWhenSomethingComes() throws Exception {
+    void longPollReturnsOnPublishOrTimeout() throws Exception {
         Future<FetchResponse> waiting = server.futures()
                 .fetch(from(0).setWait(Duration.newBuilder().setSeconds(20)).build());
         publish(ProducedBatches.of("a"));

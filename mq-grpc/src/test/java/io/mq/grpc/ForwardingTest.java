@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A follower forwards calls to the leader. The follower's own broker is empty here, so it cannot supply the responses.
+ * Tests that a follower forwards calls to the leader. The follower's own broker has no data, so a correct response
+ * proves that the call was forwarded.
  */
 @Tag("slow")
 class ForwardingTest {
@@ -79,7 +80,7 @@ class ForwardingTest {
     }
 
     @Test
-    void singleCallsAreAnsweredByTheLeader() {
+    void unaryCallsAreForwardedToLeader() {
         assertThat(front.publish("t", "hello").getOffset()).isZero();
         assertThat(front.queue()
                         .publishBatch(PublishBatchRequest.newBuilder()
@@ -129,7 +130,7 @@ class ForwardingTest {
     }
 
     @Test
-    void refusalComesBackWithAllItsDetails() {
+    void leaderErrorIsRelayedWithAllDetails() {
         assertThatCall(() -> front.publish("nowhere", "x"))
                 .hasCode(Code.NOT_FOUND)
                 .hasReason(Reason.TOPIC_NOT_FOUND)
@@ -141,7 +142,7 @@ class ForwardingTest {
     }
 
     @Test
-    void requestThatIsLargerThanAnyIsRefusedAtOnce() {
+    void rejectsOversizedRequest() {
         assertThatCall(() -> front.queue()
                         .publish(Requests.message("t", new byte[4 << 20]).build()))
                 .hasCode(Code.RESOURCE_EXHAUSTED);
@@ -166,7 +167,7 @@ class ForwardingTest {
     }
 
     @Test
-    void subscriptionEndsAtTheLeaderWithItsClient() {
+    void cancellationEndsSubscriptionOnLeader() {
         leader.publish("t", "before");
         SubscribeClient tail = front.subscribe(Requests.reader("t"));
         tail.awaitTexts(1);
@@ -180,7 +181,7 @@ class ForwardingTest {
     }
 
     @Test
-    void subscriptionEndsAtTheLeaderWithItsClientsConnection() {
+    void clientDisconnectEndsSubscriptionOnLeader() {
         ManagedChannel channel = front.newChannel();
         SubscribeClient.reading(MessageQueueServiceGrpc.newStub(channel), Requests.reader("t"));
         awaitSubscriptions(1);
@@ -191,7 +192,7 @@ class ForwardingTest {
     }
 
     @Test
-    void leaderSeesTheClientAndNotTheNodeInBetween() {
+    void leaderSeesOriginalClientAddress() {
         front.subscribe(Requests.member("t", "g", "c"));
         awaitSubscriptions(1);
 
@@ -206,7 +207,7 @@ class ForwardingTest {
     }
 
     @Test
-    void consumerGetsStoredBatchesAgainstItsCreditAndCommits() throws Exception {
+    void forwardedConsumeSupportsCreditAndCommits() throws Exception {
         for (int i = 0; i < 5; i++) {
             leader.publish("t", "m" + i);
         }
@@ -225,7 +226,7 @@ class ForwardingTest {
     }
 
     @Test
-    void clientThatReadsNothingIsReadForNoFurtherThanItsWindowAndHoldsUpNobody() throws Exception {
+    void stalledClientsAreFlowControlledAndDoNotBlockOthers() throws Exception {
         leader.fill("t", 100, 512 << 10);
         List<SubscribeClient> deaf = new ArrayList<>();
         List<ConsumeClient> deafConsumers = new ArrayList<>();
@@ -268,7 +269,7 @@ class ForwardingTest {
     }
 
     @Test
-    void publisherIsHeldUpWhileTheLeadersDiskIs() throws Exception {
+    void slowLeaderDiskAppliesBackPressureToPublisher() throws Exception {
         PublishStreamClient frames = PublishStreamClient.open(front.calls());
         frames.init("t", 0);
         leader.disk().holdFsyncs();
@@ -288,7 +289,7 @@ class ForwardingTest {
     }
 
     @Test
-    void deadlineGoesAlong() {
+    void deadlineAppliesToForwardedCall() {
         leader.disk().holdFsyncs();
 
         assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(front.channel())
@@ -311,7 +312,7 @@ class ForwardingTest {
     }
 
     @Test
-    void nodesThatTakeEachOtherForTheLeaderRefuse() throws IOException {
+    void forwardingLoopFailsWithNotLeader() throws IOException {
         SwitchedLeadership mistaken = new SwitchedLeadership();
         ServerFixture other = ServerFixture.with().ledBy(mistaken);
         other.beforeEach(null);
@@ -331,7 +332,7 @@ class ForwardingTest {
     }
 
     @Test
-    void leaderThatCannotBeReachedIsNamed() {
+    void errorNamesUnreachableLeader() {
         leadership.leads("n1", InetSocketAddress.createUnresolved("127.0.0.1", 1));
         assertThatCall(() -> front.publish("t", "x"))
                 .hasCode(Code.UNAVAILABLE)
@@ -341,7 +342,7 @@ class ForwardingTest {
     }
 
     @Test
-    void brokenConnectionToTheLeaderIsAFailureWithUnknownOutcome() throws IOException {
+    void lostLeaderConnectionFailsPublishWithOutcomeUnknown() throws IOException {
         FreezableProxy proxy = FreezableProxy.to(leader.address());
         try (proxy) {
             leadership.leads("n1", proxy.address());
@@ -359,7 +360,7 @@ class ForwardingTest {
 
     /** A read-only call is safe to retry, so its error does not report an unknown outcome. */
     @Test
-    void brokenConnectionToTheLeaderChangesNothingForWhoOnlyReads() throws Exception {
+    void lostLeaderConnectionFailsReadWithRetryableError() throws Exception {
         FreezableProxy proxy = FreezableProxy.to(leader.address());
         try (proxy) {
             leadership.leads("n1", proxy.address());
@@ -390,7 +391,7 @@ class ForwardingTest {
     }
 
     @Test
-    void streamsEndWhereTheNodeInBetweenStops() throws Exception {
+    void streamsEndWhenForwardingNodeShutsDown() throws Exception {
         SubscribeClient tail = front.subscribe(Requests.reader("t"));
         PublishStreamClient frames = PublishStreamClient.open(front.calls());
         frames.init("t", 0);
@@ -407,7 +408,7 @@ class ForwardingTest {
     }
 
     @Test
-    void nodeInBetweenThatStopsReleasesNothingThatAWorkerHolds() throws Exception {
+    void shutdownOfForwardingNodeDoesNotReleaseLeases() throws Exception {
         leader.publish("t", "job");
         BidiStreamClient<ConsumeRequest, ConsumeResponse> work = new BidiStreamClient<>(true) {};
         front.calls().consume(work);
@@ -428,7 +429,7 @@ class ForwardingTest {
                 .setWait(Times.toProto(Duration.ofSeconds(20)))
                 .build();
         assertThat(leader.queue().receive(other).getMessages(0).getDeliveryAttempt())
-                .as("it comes again only when its lease has expired")
+                .as("redelivered only after the lease has expired")
                 .isEqualTo(2);
     }
 }

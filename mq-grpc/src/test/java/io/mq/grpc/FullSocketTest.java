@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that calls free their memory when the client's socket is too full to take a status or a reset. */
+/** Tests that an ended call frees its memory even if the socket is too full to send the status or the stream reset. */
 @Tag("slow")
 class FullSocketTest {
 
-    /** More than the TCP buffers hold. The server has memory for one such message. */
+    /** The message size. It exceeds the TCP buffers, and the server has memory for only one such message. */
     private static final int LARGE_BYTES = 7 << 20;
 
     @RegisterExtension
@@ -50,7 +50,7 @@ class FullSocketTest {
     }
 
     @Test
-    void resetCallMakesRoomForAWaitingReader() throws IOException {
+    void resetCallFreesMemoryForWaitingSubscriber() throws IOException {
         fillSocket();
 
         assertThat(server.subscribe(Requests.reader("t")).await(1)).hasSize(1);
@@ -88,10 +88,13 @@ class FullSocketTest {
         assertThat(client.await(RawHttp2.DATA)).isPresent();
     }
 
-    /** Waits until Netty accepts another stream, which shows that it has closed one and freed its data. */
+    /**
+     * Waits until Netty has closed a stream and freed its data. The connection is at its stream limit, so this method
+     * detects the close by retrying until Netty accepts a new stream.
+     */
     private void awaitClosedStream() {
-        // The client must not read, so it cannot see whether Netty accepts a call. Exhaust the memory budget instead:
-        // each call that passes Netty's stream limit then shows up in the budget's refusal count.
+        // The client cannot see whether a call is accepted, because reading would drain the socket. Observe the server
+        // instead: with the memory budget full, each call that Netty accepts increments the budget's refusal count.
         MemoryAccount connections = server.broker().memory().account(Share.CONNECTIONS);
         connections.charge(connections.limit());
         await().pollInterval(Duration.ofMillis(200)).until(() -> {

@@ -82,7 +82,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void memberBeyondTheNumberOfPartitionsWaitsUntilOneIsFree() {
+    void surplusMemberIsIdleUntilPartitionIsFree() {
         server.createTopic("t", 1);
         SubscribeClient first = server.subscribe(Requests.member("t", "g", "first"));
         awaitOwners("g", Map.of("first", List.of(0)));
@@ -97,7 +97,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void cancelledMembersPartitionsGoToTheOthersWithinASecondFromTheCommittedOffset() {
+    void cancelledMembersPartitionsAreReassignedWithinOneSecondAtCommittedOffset() {
         server.createTopic("t", 2);
         publishTo(0, "a0", "a1", "a2");
         publishTo(1, "b0", "b1");
@@ -151,7 +151,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void secondMemberOfTheSameNameEndsTheFirstAndTakesOver() {
+    void duplicateConsumerIdFencesEarlierMember() {
         server.createTopic("t", 1);
         publishTo(0, "m0", "m1");
         SubscribeClient first = server.subscribe(Requests.member("t", "g", "twin"));
@@ -170,7 +170,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void sameConsumerIdInAnotherGroupOrTopicFencesNobody() {
+    void sameConsumerIdInAnotherGroupOrTopicDoesNotFence() {
         server.createTopic("t", 1);
         server.createTopic("other", 1);
         List<SubscribeClient> tails = List.of(
@@ -186,7 +186,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void memberWithoutANameIsGivenOneOfItsOwn() {
+    void memberWithoutConsumerIdGetsUniqueGeneratedId() {
         server.createTopic("t", 2);
         server.subscribe(Requests.member("t", "g", ""));
         server.subscribe(Requests.member("t", "g", ""));
@@ -232,7 +232,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void partitionsThatAreAddedAreSharedOut() {
+    void addedPartitionsAreAssigned() {
         server.createTopic("t", 1);
         SubscribeClient a = server.subscribe(Requests.member("t", "g", "a"));
         awaitOwners("g", Map.of("a", List.of(0)));
@@ -252,7 +252,7 @@ class GroupSharingTest {
     }
 
     @Test
-    void membersThatComeAndGoLoseNoMessage() {
+    void repeatedRebalancesLoseNoMessages() {
         server.createTopic("t", 3);
         Set<String> received = new HashSet<>();
         for (int round = 0; round < 10; round++) {

@@ -63,18 +63,18 @@ class HealthServiceTest {
     }
 
     @Test
-    void readyServerServes() {
+    void readyServerReportsServing() {
         assertThat(SERVICES).allSatisfy(service -> assertThat(check(service)).isEqualTo(ServingStatus.SERVING));
     }
 
     @Test
-    void serviceThatNobodyKnowsIsNotFound() {
+    void unknownServiceIsNotFound() {
         assertThatCall(() -> check("mq.NoSuchService")).hasCode(Code.NOT_FOUND);
         assertThat(watch("mq.NoSuchService")).containsExactly(ServingStatus.SERVICE_UNKNOWN);
     }
 
     @Test
-    void serverThatDrainsDoesNotServe() {
+    void drainingServerReportsNotServing() {
         server.broker().drain();
 
         await().untilAsserted(() -> assertThat(SERVICES)
@@ -82,7 +82,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void serverWhoseJournalHasFailedDoesNotServe() {
+    void reportsNotServingAfterJournalFailure() {
         failTheJournal();
 
         await().untilAsserted(() -> assertThat(SERVICES)
@@ -90,7 +90,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void publishesAreRefusedAfterTheJournalHasFailedAndReadersGoOn() {
+    void journalFailureRejectsWritesButAllowsReads() {
         server.createTopic("t", 1);
         server.publish("t", "stored before");
         server.disk().failFsyncs();
@@ -104,7 +104,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void watchersAreToldWhenTheServerDrains() {
+    void watchersAreNotifiedWhenServerDrains() {
         List<ServingStatus> ofAll = watch("");
         List<ServingStatus> ofTheService = watch("mq.MessageQueueService");
 
@@ -117,7 +117,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void watchersAreToldWhenTheJournalFails() {
+    void watchersAreNotifiedWhenJournalFails() {
         List<ServingStatus> reported = watch("mq.MessageQueueService");
 
         failTheJournal();
@@ -127,7 +127,7 @@ class HealthServiceTest {
     }
 
     @Test
-    void watchersAreToldWhenTheServerCloses() {
+    void watchersAreNotifiedWhenServerCloses() {
         List<ServingStatus> reported = watch("");
 
         server.server().close();

@@ -26,7 +26,7 @@ class InboundBudgetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Publish", "PublishStream", "PublishBatch"})
-    void callsBeyondTheBoundAreEndedAndOthersGoOn(String method) throws IOException {
+    void callsExceedingBudgetAreEndedWhileOthersSucceed(String method) throws IOException {
         server.createTopic("t", 1);
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int i = 0; i < STREAMS; i++) {
@@ -36,7 +36,7 @@ class InboundBudgetTest {
                 // Other calls fit in the remaining budget and succeed.
                 assertThat(server.publish("t", "m" + i).getOffset()).isEqualTo(i);
             }
-            // The partial requests total 2.4 MB, and the budget is 1 MiB.
+            // The partial requests total 2.4 MB, so the server must end calls until the rest fit in the 1 MiB budget.
             for (int ended = 0; ended < STREAMS - (1 << 20) / PIECE - 1; ended++) {
                 assertThat(client.await(RawHttp2.HEADERS))
                         .as("end of call %d", ended)
@@ -59,12 +59,12 @@ class InboundBudgetTest {
             }
             client.ping();
 
-            assertThat(client.awaitPong()).as("frames that come then").doesNotContain(RawHttp2.HEADERS);
+            assertThat(client.awaitPong()).as("subsequent frames").doesNotContain(RawHttp2.HEADERS);
         }
     }
 
     @Test
-    void callsThatAreGoneCountNoMore() throws IOException {
+    void disconnectedCallsReleaseTheirMemory() throws IOException {
         server.createTopic("t", 1);
         for (int round = 0; round < 5; round++) {
             try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {

@@ -76,7 +76,7 @@ class JoinTest {
     }
 
     @Test
-    void memberThatDoesNotReleaseIsNotWaitedForForEver() throws Exception {
+    void revokedPartitionIsReassignedAfterReleaseTimeout() throws Exception {
         ConsumeClient member = join();
         long generation = member.nextAssigned().getGeneration();
 
@@ -97,7 +97,7 @@ class JoinTest {
     }
 
     @Test
-    void whatCannotBeReadIsNamed() throws Exception {
+    void invalidShardReadIsRejectedWithSpecificError() throws Exception {
         assertThatEnd(shardStream(1, at(0)).awaitFailure()).names("shard");
         assertThatEnd(shardStream(-1, at(0)).awaitFailure()).names("shard");
         assertThatEnd(shardStream(0, at(-1)).awaitFailure()).names("read.offset");
@@ -106,7 +106,7 @@ class JoinTest {
     }
 
     @Test
-    void requestsOfTheOtherCallAreRefused() throws Exception {
+    void rejectsCreditOnJoinAndReadWithoutShard() throws Exception {
         ConsumeClient member = join();
         member.credit(1, 1);
         ConsumeClient whole = ConsumeClient.join(server.calls(), "h", "c", "t");

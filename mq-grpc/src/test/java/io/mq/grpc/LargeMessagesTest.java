@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * By default, a gRPC client accepts messages of up to 4 MiB. A larger message fails the call, and does so again after
- * every reconnect.
+ * Tests that the server reports consumers that are stuck at a large message. By default, a gRPC client accepts messages
+ * of up to 4 MiB. A larger message fails the call, and does so again after every reconnect.
  */
 class LargeMessagesTest {
 
@@ -60,7 +60,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void groupThatEndsThereAgainAndAgainIsToldWhy() {
+    void groupStuckAtLargeMessageIsReportedAsProblem() {
         MessageQueueServiceStub client = client(4 << 20);
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             subscribeAndFail(client, "g");
@@ -81,7 +81,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void readerWithoutAGroupIsInTheLog() {
+    void stuckSubscriberWithoutGroupIsLogged() {
         MessageQueueServiceStub client = client(4 << 20);
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             for (int i = 0; i < 3; i++) {
@@ -97,7 +97,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void consumerOfBatchesIsNoticedToo() throws Exception {
+    void stuckConsumeCallIsReportedAsProblem() throws Exception {
         for (int i = 0; i < 3; i++) {
             ConsumeClient consumption = ConsumeClient.open(client(4 << 20));
             consumption.init(ConsumeInit.newBuilder()
@@ -112,7 +112,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void clientThatTakesTheMessageIsLeftAlone() {
+    void clientThatAcceptsLargeMessageIsNotReported() {
         MessageQueueServiceStub client = client(16 << 20);
         for (int i = 0; i < 4; i++) {
             SubscribeClient tail = SubscribeClient.reading(client, Requests.member("t", "g", "c"));

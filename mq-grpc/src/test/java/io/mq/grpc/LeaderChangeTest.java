@@ -81,7 +81,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callThatWaitedIsServedHereWhereThisNodeComesToLead() throws Exception {
+    void waitingCallIsServedLocallyWhenThisNodeIsElected() throws Exception {
         var call = beginPublish();
         SubscribeClient tail = node.subscribe(Requests.member("t", "g", "c"));
         PublishStreamClient frames = PublishStreamClient.open(node.calls());
@@ -100,7 +100,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callThatTheLeaderCannotTakeGoesToTheNextOne() throws Exception {
+    void callToUnreachableLeaderIsReroutedToNewLeader() throws Exception {
         leadership.leads("gone", InetSocketAddress.createUnresolved("127.0.0.1", 1));
         var call = beginPublish();
 
@@ -110,7 +110,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callsFailWhereThereIsNoLeaderForLong() {
+    void callsFailWhenNoLeaderIsElectedInTime() {
         SubscribeClient tail = node.subscribe(Requests.reader("t"));
         assertThatCall(() -> node.publish("t", "x"))
                 .hasCode(Code.UNAVAILABLE)
@@ -121,7 +121,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void deadlineEndsTheWait() {
+    void deadlineEndsWaitForLeader() {
         assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(node.channel())
                         .withDeadlineAfter(50, TimeUnit.MILLISECONDS)
                         .publish(Requests.message("t", "late").build()))
@@ -129,7 +129,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callWhoseCallerHasGoneWaitsNoLonger() throws Exception {
+    void cancelledWaitingCallIsNotForwarded() throws Exception {
         var call = beginPublish();
         call.cancel(true);
         awaitTaken();
@@ -140,7 +140,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void streamsToANodeThatLeadsNoMoreEnd() throws Exception {
+    void streamsForwardedToFormerLeaderEnd() throws Exception {
         otherLeads();
         SubscribeClient tail = node.subscribe(Requests.reader("t"));
         PublishStreamClient frames = PublishStreamClient.open(node.calls());
@@ -162,7 +162,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callsToAFrozenNodeEndWhereItLeadsNoMore() throws Exception {
+    void callsToFrozenLeaderFailWhenItLosesLeadership() throws Exception {
         FreezableProxy proxy = FreezableProxy.to(other.address());
         try (proxy) {
             leadership.leads("n1", proxy.address());
@@ -184,7 +184,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void ownStreamsEndWhereThisNodeLeadsNoMoreAndItsGroupsAreEmpty() throws Exception {
+    void localStreamsEndWhenThisNodeLosesLeadership() throws Exception {
         leadership.thisNodeLeads();
         SubscribeClient tail = node.subscribe(Requests.member("t", "g", "a"));
         ConsumeClient consumption = ConsumeClient.join(node.calls(), "h", "b", "t");
@@ -213,7 +213,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void consumerThatHasNotSaidWhatItWantsIsRefusedWhereThisNodeLeadsNoMore() throws Exception {
+    void rejectsConsumeInitAfterLeadershipLoss() throws Exception {
         leadership.thisNodeLeads();
         ConsumeClient silent = ConsumeClient.open(node.calls());
         awaitTaken();
@@ -227,7 +227,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void callsGoToEachLeaderInTurn() throws IOException {
+    void callsFollowLeaderChanges() throws IOException {
         otherLeads();
         assertThat(node.publish("t", "there").getOffset()).isZero();
         leadership.thisNodeLeads();

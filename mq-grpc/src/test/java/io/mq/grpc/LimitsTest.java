@@ -198,7 +198,7 @@ class LimitsTest {
     }
 
     @Test
-    void partitionsInAllAreLimited() {
+    void totalPartitionCountIsLimited() {
         server.createTopic("t", 6);
 
         assertReached("mq.limits.partitions-max", 10, () -> server.createTopic("u", 5));
@@ -262,7 +262,7 @@ class LimitsTest {
     }
 
     @Test
-    void memberThatTakesAnothersPlaceFitsIntoAFullGroup() {
+    void fullGroupAcceptsMemberWithExistingConsumerId() {
         server.createTopic("t", 1);
         SubscribeClient first = server.subscribe(Requests.member("t", "g", "a"));
         server.subscribe(Requests.member("t", "g", "b"));
@@ -299,7 +299,7 @@ class LimitsTest {
     }
 
     @Test
-    void bytesThatWaitForTheDiskAreLimited() throws Exception {
+    void inFlightPublishBytesAreLimited() throws Exception {
         server.createTopic("t", 1);
         server.disk().holdFsyncs();
         PublishRequest request = Requests.message("t", new byte[200 << 10]).build();
@@ -308,8 +308,8 @@ class LimitsTest {
         for (int i = 0; i < 12; i++) {
             calls.add(server.futures().publish(request));
         }
-        // Two calls fit in half of the journal's 1 MiB budget, and five wait in the 1 MiB request budget (fewer if some
-        // arrive concurrently). No further call is refused once all open requests have been fully received.
+        // Wait until the state is stable. Two calls fit in half of the journal's 1 MiB budget. Up to five more wait,
+        // fully received, in the 1 MiB request budget. All other calls have been rejected.
         await().during(Duration.ofMillis(300)).until(() -> {
             long open = calls.stream().filter(call -> !call.isDone()).count();
             return open <= 7 && requests.used() == (open - 2) * request.getSerializedSize();

@@ -91,7 +91,7 @@ class ListenTest {
     }
 
     @Test
-    void addressThatIsInUseIsNamedWithTheReasonAndTheNextStep() {
+    void bindErrorIncludesAddressCauseAndRemedy() {
         int port = server.address().getPort();
 
         assertThatThrownBy(() -> GrpcServer.start(at(loopback(port)), server.broker(), server.sessions(), NodeTls.NONE))
@@ -104,7 +104,7 @@ class ListenTest {
     }
 
     @Test
-    void hostThatNobodyKnowsIsNamed() {
+    void startupErrorNamesUnknownHost() {
         InetSocketAddress unknown = InetSocketAddress.createUnresolved("no-such-host.invalid", 50051);
 
         assertThatThrownBy(() -> GrpcServer.start(at(unknown), server.broker(), server.sessions(), NodeTls.NONE))
@@ -116,7 +116,7 @@ class ListenTest {
     }
 
     @Test
-    void addressThatWasTakenIsGivenBackWhenAnotherIsInUse() throws IOException {
+    void failedBindReleasesAlreadyBoundAddresses() throws IOException {
         InetSocketAddress free = freeAddress();
 
         assertThatThrownBy(() ->
@@ -145,7 +145,7 @@ class ListenTest {
     }
 
     @Test
-    void failedStartLeavesNoFileOpenWhateverItFailedFor() {
+    void startWithInvalidConfigLeaksNoFileDescriptors() {
         Assumptions.assumeTrue(
                 ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean,
                 "only Unix tells how many files are open");
@@ -167,7 +167,7 @@ class ListenTest {
     }
 
     @Test
-    void serverListensOnEveryAddressAndTellsIpv6First() throws IOException {
+    void serverListensOnAllAddressesAndListsIpv6First() throws IOException {
         Assumptions.assumeTrue(hasLoopbackIpv6(), "this host has no IPv6");
 
         try (GrpcServer both =
@@ -189,7 +189,7 @@ class ListenTest {
     }
 
     @Test
-    void givenAddressIsTheOnlyOne() {
+    void configuredAddressReplacesDefaults() {
         assertThat(ListenAddresses.of(configuration(Map.of("mq.addr", "127.0.0.1:7000"))))
                 .containsExactly(loopback(7000));
         assertThat(ListenAddresses.of(configuration(Map.of("mq.addr", "[::1]:50051"))))
@@ -199,7 +199,7 @@ class ListenTest {
     }
 
     @Test
-    void withoutAGivenAddressBothLoopbacksAreTakenAsFarAsTheHostHasThem() throws IOException {
+    void defaultsToAvailableLoopbackAddresses() throws IOException {
         List<InetSocketAddress> addresses = ListenAddresses.of(configuration(Map.of()));
 
         assertThat(addresses)

@@ -67,7 +67,7 @@ class ListingTest {
     }
 
     @Test
-    void pagesTogetherHaveEveryTopicOnce() {
+    void paginationReturnsEveryTopicOnce() {
         for (String name : List.of("a", "b", "c", "d", "e")) {
             server.createTopic(name, 1);
         }
@@ -109,7 +109,7 @@ class ListingTest {
     }
 
     @Test
-    void pageTokenStaysGoodWhenItsTopicIsDeletedMeanwhile() {
+    void pageTokenStaysValidAfterItsTopicIsDeleted() {
         for (String name : List.of("a", "b", "c")) {
             server.createTopic(name, 1);
         }
@@ -134,7 +134,7 @@ class ListingTest {
     }
 
     @Test
-    void pageNeverHasMoreThanAThousandWhateverIsAsked() {
+    void pageSizeIsCappedAtOneThousand() {
         server.createTopic("t", 1);
         for (int i = 0; i < 1001; i++) {
             var unused = server.queue().commitOffset(Requests.commit("t", "group-%04d".formatted(i), 0, 0));

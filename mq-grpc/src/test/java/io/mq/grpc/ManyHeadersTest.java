@@ -64,7 +64,7 @@ class ManyHeadersTest {
     }
 
     @Test
-    void responseHoldsNoMapOfThem() throws Exception {
+    void responseIsBuiltWithoutHeaderMap() throws Exception {
         Record record = record();
 
         Message response = RecordMessages.content(

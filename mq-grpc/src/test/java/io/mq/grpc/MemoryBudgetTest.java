@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests calls that are individually within the limits, but together need more memory than the node has. */
 class MemoryBudgetTest {
 
-    /** Leaves 4 MiB for unsent responses. */
+    /** With this heap size, the budget for unsent responses is 4 MiB. */
     @RegisterExtension
     final ServerFixture server = ServerFixture.with().withHeapBytes(16 << 20);
 
@@ -54,7 +54,7 @@ class MemoryBudgetTest {
     @ParameterizedTest
     @ValueSource(strings = {"Subscribe", "Fetch"})
     @Tag("slow")
-    void callsThatDoNotReadAreResetAndAReaderGetsEverything(String method) throws Exception {
+    void stalledCallsAreResetAndActiveSubscriberReceivesAllMessages(String method) throws Exception {
         server.fill("t", 4, 60_000);
         Message request = method.equals("Fetch")
                 ? FetchRequest.newBuilder().setTopic("t").setBytesMax(64_000).build()
@@ -74,7 +74,7 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void manyStreamsThatDoNotReadAreChargedBeforeTheDefaultThreshold() throws Exception {
+    void manyStalledStreamsAreChargedBelowDefaultReadyThreshold() throws Exception {
         MemoryAccount buffers = account(Share.GRPC_BUFFERS);
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
             for (int i = 0; i < 200; i++) {
@@ -108,7 +108,7 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void consumersAreRefusedWhileProducersStillGetThrough() {
+    void lowConnectionMemoryRejectsConsumersButNotProducers() {
         MemoryAccount connections = account(Share.CONNECTIONS);
         connections.charge(connections.limit() / 4 * 3);
 
@@ -133,7 +133,7 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void completeRequestIsChargedUntilItsClientEndsTheCall() throws IOException {
+    void unaryRequestIsChargedUntilHalfClose() throws IOException {
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
             call(client, 0, "Publish", Requests.message("t", new byte[50_000]).build());
             client.ping();

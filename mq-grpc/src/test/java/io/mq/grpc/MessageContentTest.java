@@ -64,7 +64,7 @@ class MessageContentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 64 << 10, MESSAGE_BYTES_MAX})
-    void payloadComesBackByteForByte(int size) {
+    void payloadIsDeliveredUnchanged(int size) {
         assertComesBackAsItWas(request().setPayload(bytes(size)).build());
     }
 
@@ -99,7 +99,7 @@ class MessageContentTest {
     }
 
     @Test
-    void frameBeyondWhatTheServerReadsIsRefusedClearlyAndTheConnectionGoesOn() {
+    void oversizedFrameIsRejectedAndConnectionStaysUsable() {
         assertThatCall(() -> server.queue()
                         .publish(request()
                                 .setPayload(bytes(MESSAGE_BYTES_MAX + FRAME_OVERHEAD + 1))
@@ -110,12 +110,12 @@ class MessageContentTest {
     }
 
     @Test
-    void messageWithoutAnythingComesBackAsSuch() {
+    void emptyMessageIsDeliveredUnchanged() {
         assertComesBackAsItWas(request().build());
     }
 
     @Test
-    void headersComeBackInAnyScript() {
+    void unicodeHeadersAreDeliveredUnchanged() {
         assertComesBackAsItWas(request()
                 .putHeaders("größe", "übermäßig")
                 .putHeaders("鍵", "値")
@@ -127,7 +127,7 @@ class MessageContentTest {
     }
 
     @Test
-    void headersOfExactlyTheLimitAreTaken() {
+    void acceptsHeadersAtSizeLimit() {
         assertComesBackAsItWas(
                 request().putHeaders("name", "v".repeat(HEADER_BYTES_MAX - 4)).build());
     }
@@ -158,7 +158,7 @@ class MessageContentTest {
     }
 
     @Test
-    void emptyKeyIsAnotherThanNone() {
+    void emptyKeyDiffersFromNoKey() {
         assertComesBackAsItWas(request().setKey(ByteString.EMPTY).build());
         Map<Boolean, String> withoutKey = Map.of(false, "no key");
         var unused = server.queue()
@@ -170,7 +170,7 @@ class MessageContentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 255, KEY_BYTES_MAX})
-    void binaryKeyComesBackByteForByte(int size) {
+    void binaryKeyIsDeliveredUnchanged(int size) {
         assertComesBackAsItWas(
                 request().setKey(bytes(size)).setPayload(bytes(10)).build());
     }
@@ -187,7 +187,7 @@ class MessageContentTest {
     }
 
     @Test
-    void randomMessagesComeBackInOrderAsTheyWere() {
+    void randomMessagesAreDeliveredUnchangedAndInOrder() {
         PublishRequest[] requests = new PublishRequest[100];
         for (int i = 0; i < requests.length; i++) {
             PublishRequest.Builder request = request().setPayload(bytes(random.nextInt(3000)));

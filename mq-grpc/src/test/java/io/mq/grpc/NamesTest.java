@@ -50,7 +50,7 @@ class NamesTest {
 
     @ParameterizedTest
     @MethodSource("invalidNames")
-    void invalidTopicNameIsRefusedNamingTheRuleWhereTheTopicIsTheSubject(String name) {
+    void topicManagementCallsRejectInvalidTopicName(String name) {
         assertThatCall(() -> server.createTopic(name, 1))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
@@ -72,7 +72,7 @@ class NamesTest {
 
     @ParameterizedTest
     @MethodSource("invalidNames")
-    void invalidTopicNameIsRefusedNamingTheRuleWhereMessagesAreTheSubject(String name) {
+    void publishSubscribeAndCommitRejectInvalidTopicName(String name) {
         assertThatCall(() -> server.publish(name, "x"))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
@@ -88,7 +88,7 @@ class NamesTest {
 
     @ParameterizedTest
     @MethodSource("invalidNames")
-    void invalidGroupNameIsRefusedNamingTheRule(String name) {
+    void rejectsInvalidGroupName(String name) {
         server.createTopic("t", 1);
 
         assertThatCall(() -> server.queue().commitOffset(Requests.commit("t", name, 0, 0)))
@@ -121,7 +121,7 @@ class NamesTest {
 
     @ParameterizedTest
     @MethodSource("invalidNames")
-    void invalidConsumerIdIsRefusedNamingTheRule(String name) {
+    void rejectsInvalidConsumerId(String name) {
         if (name.isEmpty()) {
             return;
         }
@@ -134,7 +134,7 @@ class NamesTest {
     }
 
     @Test
-    void topicWhoseDeadLetterTopicWouldHaveTooLongANameRefusesDeadLettersOnly() {
+    void topicWithMaximumNameLengthRejectsOnlyDeadLetters() {
         server.createTopic(LONGEST, 1);
 
         assertThatCall(() -> server.queue()

@@ -55,7 +55,7 @@ class OffsetsTest {
     }
 
     @Test
-    void committedEndMeansThatOnlyNewMessagesAreRead() {
+    void committingEndOffsetDeliversOnlyNewMessages() {
         commit(3);
         SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         server.publish("t", "m3");
@@ -72,7 +72,7 @@ class OffsetsTest {
     }
 
     @Test
-    void commitBehindTheCommittedOffsetLeavesItsMetadataAlone() {
+    void staleCommitDoesNotChangeMetadata() {
         var unused = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 2).toBuilder()
                         .setMetadata("two")
@@ -87,7 +87,7 @@ class OffsetsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {4, -1, Long.MAX_VALUE, Long.MIN_VALUE})
-    void commitOutsideThePartitionIsOutOfRangeWithBothEnds(long offset) {
+    void outOfRangeCommitReportsStartAndEndOffsets(long offset) {
         assertThatCall(() -> commit(offset))
                 .hasCode(Code.OUT_OF_RANGE)
                 .hasReason(Reason.OFFSET_OUT_OF_RANGE)
@@ -104,7 +104,7 @@ class OffsetsTest {
     }
 
     @Test
-    void metadataComesBackInAnyScriptUpToTheLimit() {
+    void unicodeMetadataOfMaximumLengthIsPreserved() {
         String metadata = "größe 鍵 😀 " + "x".repeat(4096 - 11);
         var unused = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 1).toBuilder()
@@ -116,7 +116,7 @@ class OffsetsTest {
     }
 
     @Test
-    void fetchedOffsetsTellEverythingAboutEachPartition() {
+    void fetchOffsetsReturnsDetailsOfEachPartition() {
         server.createTopic("two", 2);
         server.queue().publish(Requests.message("two", "x").setPartition(1).build());
         Instant before = Instant.now().minusMillis(1);
@@ -148,7 +148,7 @@ class OffsetsTest {
     }
 
     @Test
-    void committedOffsetsAreThereAfterARestart() throws Exception {
+    void committedOffsetsSurviveRestart() throws Exception {
         commit(2);
 
         server.stop();
@@ -179,7 +179,7 @@ class OffsetsTest {
     }
 
     @Test
-    void offsetsOfADeletedTopicAreGoneWithIt() {
+    void deletingTopicDeletesItsCommittedOffsets() {
         commit(2);
         var unused = server.queue()
                 .deleteTopic(

@@ -34,7 +34,7 @@ class OperatorServicesTest {
     }
 
     @Test
-    void pingAnswersWhatItIsSentAndWhoAnswers() {
+    void pingEchoesPayloadAndIdentifiesNode() {
         Instant before = Instant.now();
         ByteString payload = ByteString.copyFrom(new byte[] {0, -1, 7});
 
@@ -71,7 +71,7 @@ class OperatorServicesTest {
         server.createTopic("t", 1);
         server.publish("t", "x");
 
-        // Servers of other tests that are closing may still be listed.
+        // Select the server by its port, because Channelz may still list the servers of other tests.
         Server own = channelz().getServers(GetServersRequest.getDefaultInstance()).getServerList().stream()
                 .filter(this::listensWhereThisServerDoes)
                 .findFirst()

@@ -30,14 +30,14 @@ class PingStreamTest {
 
     private static final int PAYLOAD_BYTES = 1000;
 
-    /** Several times the capacity of the flow control windows in both directions plus gRPC's buffers. */
+    /** A number of pings that far exceeds the capacity of both flow control windows and gRPC's buffers. */
     private static final int MORE_THAN_FIT = 5000;
 
     @RegisterExtension
     final ServerFixture server = ServerFixture.with();
 
     @Test
-    void eachRequestIsAnsweredInItsTurnAndTheEndWithAnEnd() {
+    void echoesRequestsInOrderAndCompletesAfterHalfClose() {
         Echo echo = Echo.open(server.channel(), true);
 
         for (int i = 0; i < 100; i++) {
@@ -54,7 +54,7 @@ class PingStreamTest {
     }
 
     @Test
-    void callerThatDoesNotReadIsNotReadFrom() {
+    void serverStopsReadingWhileClientDoesNotReadResponses() {
         Echo echo = Echo.open(server.newChannel(builder -> builder.flowControlWindow(WINDOW)), false);
 
         for (int i = 0; i < MORE_THAN_FIT; i++) {
@@ -74,7 +74,7 @@ class PingStreamTest {
     }
 
     @Test
-    void callerThatGoesAwayLeavesOthersAlone() {
+    void cancelledStreamDoesNotAffectOthers() {
         Echo gone = Echo.open(server.channel(), true);
         Echo other = Echo.open(server.channel(), true);
         gone.send(0);
@@ -88,7 +88,7 @@ class PingStreamTest {
     }
 
     @Test
-    void stopOfTheServerEndsAnOpenStreamAtOnce() {
+    void shutdownEndsOpenStreamImmediately() {
         Echo echo = Echo.open(server.channel(), true);
         echo.send(0);
         await().until(() -> echo.responses.size() == 1);

@@ -76,7 +76,7 @@ class PublishBatchTest {
 
     /** The broker does not validate a compressed batch before storing it, unless the topic is configured to do so. */
     @Test
-    void compressedBatchThatIsNoneDoesNotStopSubscribers() {
+    void subscribersSkipCorruptCompressedBatch() {
         publish(ProducedBatches.of("before"));
         publish(ProducedBatches.notCompressed());
         publish(ProducedBatches.of("behind"));
@@ -92,7 +92,7 @@ class PublishBatchTest {
     }
 
     @Test
-    void compressedBatchThatIsNoneIsRefusedWhereTheTopicAsksForIt() {
+    void rejectsCorruptCompressedBatchWhenValidationIsEnabled() {
         validateCompressed("t", true);
         assertThatCall(() -> publish(ProducedBatches.notCompressed()))
                 .hasCode(Code.INVALID_ARGUMENT)
@@ -113,7 +113,7 @@ class PublishBatchTest {
     }
 
     @Test
-    void batchWithoutAPartitionTakesEachInTurn() {
+    void batchesWithoutPartitionAreDistributedRoundRobin() {
         Map<Integer, Integer> counts = new HashMap<>();
         for (int i = 0; i < 10; i++) {
             PublishBatchResponse response = server.queue()
@@ -127,7 +127,7 @@ class PublishBatchTest {
     }
 
     @Test
-    void producersRetryIsADuplicateAcrossCallsAndStreams() throws Exception {
+    void retriedBatchIsDeduplicatedAcrossCallsAndStreams() throws Exception {
         PublishStreamClient frames = PublishStreamClient.open(server.calls());
         int epoch = frames.init("t", 7).getProducerEpoch();
         frames.publish(1, ProducedBatches.idempotent(7, epoch, 0, "a"));

@@ -59,7 +59,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void framesAreStoredInOrderAndAnsweredWithTheirOffsets() throws Exception {
+    void framesAreStoredInOrderAndAcknowledgedWithOffsets() throws Exception {
         PublishStreamClient frames = open();
         PublishStreamReady ready = frames.init("t", 0);
         assertThat(ready.getPartitions()).isEqualTo(2);
@@ -88,7 +88,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void endOfTheClientsSideComesAfterAllResults() throws Exception {
+    void halfClosedStreamCompletesAfterAllResults() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         for (int i = 0; i < 100; i++) {
@@ -102,7 +102,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void resultsThatAreThereTogetherComeInOneResponseWhereThatIsAskedFor() throws Exception {
+    void gatherResultsCombinesResultsInOneResponse() throws Exception {
         int count = 2_000;
         PublishStreamClient frames = open();
         frames.init(PublishStreamInit.newBuilder().setTopic("t").setGatherResults(true));
@@ -126,7 +126,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void batchSentAgainIsADuplicateWithItsFirstOffset() throws Exception {
+    void retriedBatchIsReportedAsDuplicateWithOriginalOffset() throws Exception {
         PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
         frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a", "b"));
@@ -141,7 +141,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void producerGoesOnAfterARestartOfTheServer() throws Exception {
+    void idempotentProducerResumesAfterServerRestart() throws Exception {
         PublishStreamClient before = open();
         int epoch = before.init("t", PRODUCER).getProducerEpoch();
         before.publish(1, ProducedBatches.idempotent(PRODUCER, epoch, 0, "a", "b"));
@@ -176,7 +176,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void gapFailsItsFrameAloneAndMayBeSentAgain() throws Exception {
+    void sequenceGapFailsOnlyItsFrameAndIsRetryable() throws Exception {
         PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
         FrameResult gap = frames.publish(0, ProducedBatches.idempotent(PRODUCER, epoch, 1, "b"));
@@ -191,7 +191,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void badFrameFailsAloneAndStoresNothing() throws Exception {
+    void invalidFrameIsRejectedWithoutEndingStream() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         RecordBatch good = ProducedBatches.of("a");
@@ -219,7 +219,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void damagedCompressedFrameFailsAloneWhereTheTopicAsksForValidation() throws Exception {
+    void validationRejectsCorruptCompressedFrameWithoutEndingStream() throws Exception {
         PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
         RecordBatch damaged = numbered(ProducedBatches.notCompressed(), epoch, 0);
@@ -258,7 +258,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void producersBatchOnAStreamWithoutOneIsRefused() throws Exception {
+    void rejectsIdempotentBatchOnStreamWithoutProducerId() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         FrameResult result = frames.publish(0, ProducedBatches.idempotent(PRODUCER, 1, 0, "a"));
@@ -277,7 +277,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void streamFollowsTheOneThatItNamesOrIsRefused() throws Exception {
+    void afterEpochMustMatchCurrentProducerEpoch() throws Exception {
         assertThat(following(PRODUCER, 0).next().getReady().getProducerEpoch()).isEqualTo(1);
         assertThatEnd(following(PRODUCER, 0).awaitFailure())
                 .hasCode(Code.ABORTED)
@@ -293,7 +293,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void streamMustBeginWithInitAndHaveOneOnly() throws Exception {
+    void streamMustBeginWithExactlyOneValidInit() throws Exception {
         PublishStreamClient without = open();
         without.send(0, ProducedBatches.of("a"));
         assertThatEnd(without.awaitFailure()).hasCode(Code.INVALID_ARGUMENT).hasReason(Reason.INVALID_FIELD);
@@ -319,7 +319,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void topicDeletedUnderAStreamFailsItsFrames() throws Exception {
+    void framesFailAfterTopicIsDeleted() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         var unused = server.queue()
@@ -330,7 +330,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void windowKeepsTheServerFromReadingWhatItCannotStore() throws Exception {
+    void serverStopsReadingAtInFlightByteLimit() throws Exception {
         PublishStreamClient frames = open();
         String payload = "x".repeat(500_000);
         List<RecordBatch> sent = new ArrayList<>();
@@ -352,7 +352,7 @@ class PublishStreamTest {
 
     @Test
     @Tag("slow")
-    void windowHoldsNoMoreThanSomeFramesHoweverSmall() throws Exception {
+    void serverStopsReadingAtInFlightFrameLimit() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         server.disk().holdFsyncs();
@@ -371,7 +371,7 @@ class PublishStreamTest {
 
     @Test
     @Tag("slow")
-    void clientThatDoesNotReadResultsIsNotReadFromEither() throws Exception {
+    void serverStopsReadingWhileClientDoesNotReadResults() throws Exception {
         PublishStreamClient frames = PublishStreamClient.openWithoutReading(MessageQueueServiceGrpc.newStub(
                 server.newChannel(channel -> channel.flowControlWindow(SMALL_WINDOW_BYTES))));
         frames.init("t", 0);
@@ -379,7 +379,7 @@ class PublishStreamTest {
             frames.send(0, ProducedBatches.of("m"));
         }
         await().until(() -> end() > 0);
-        assertThat(settledEnd()).as("frames taken").isLessThan(RESULTS_UNREAD_MAX);
+        assertThat(settledEnd()).as("frames stored").isLessThan(RESULTS_UNREAD_MAX);
         assertThat(server.publish("t", "others go on").getMessageId()).isNotEmpty();
         frames.call().request(20_000);
         for (int i = 0; i < 20_000; i++) {
@@ -406,7 +406,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void stopOfTheServerAnswersWhatItHasReadAndThenSaysWhy() throws Exception {
+    void shutdownAcknowledgesInFlightFramesBeforeEndingStream() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         server.disk().holdFsyncs();
@@ -421,7 +421,7 @@ class PublishStreamTest {
     }
 
     @Test
-    void stopOfTheServerEndsOpenStreamsAtOnce() throws Exception {
+    void shutdownEndsIdleStreamImmediately() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
         frames.publish(0, ProducedBatches.of("a"));

@@ -30,7 +30,7 @@ class PublishTest {
     }
 
     @Test
-    void answerTellsWhereAndWhenTheMessageWasStored() {
+    void responseIncludesPartitionOffsetAndTimestamp() {
         server.createTopic("t", 1);
         Instant before = Instant.now().minusMillis(1);
         PublishResponse first = server.publish("t", "a");
@@ -46,7 +46,7 @@ class PublishTest {
     }
 
     @Test
-    void readerIsToldWhatThePublisherWasTold() {
+    void deliveredMetadataMatchesPublishResponse() {
         server.createTopic("t", 1);
         PublishResponse published = server.publish("t", "a");
 
@@ -60,7 +60,7 @@ class PublishTest {
     }
 
     @Test
-    void acknowledgedMessagesAreThereAfterARestart() throws IOException {
+    void acknowledgedMessagesSurviveRestart() throws IOException {
         server.createTopic("t", 1);
         server.publish("t", "a");
         server.publish("t", "b");
@@ -72,7 +72,7 @@ class PublishTest {
     }
 
     @Test
-    void messageIdsNeverComeBackAfterATopicIsMadeAnew() {
+    void messageIdsAreNotReusedAfterTopicIsRecreated() {
         server.createTopic("t", 1);
         PublishResponse old = server.publish("t", "a");
         var unused = server.queue()
@@ -92,7 +92,7 @@ class PublishTest {
         "a-little-bit-longer-string, -1486304829",
         "lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8, -58897971"
     })
-    void keyChoosesThePartitionThatKafkasDefaultPartitionerChooses(String key, int murmur2) {
+    void keyPartitioningMatchesKafkaDefaultPartitioner(String key, int murmur2) {
         server.createTopic("t", 7);
 
         assertThat(publishKeyed("t", ByteString.copyFromUtf8(key)).getPartition())
@@ -114,7 +114,7 @@ class PublishTest {
     }
 
     @Test
-    void messagesWithoutAKeyTakeTurns() {
+    void messagesWithoutKeyAreDistributedRoundRobin() {
         server.createTopic("t", 3);
         List<Integer> partitions = IntStream.range(0, 6)
                 .map(i -> server.publish("t", "x").getPartition())
@@ -126,7 +126,7 @@ class PublishTest {
     }
 
     @Test
-    void emptyKeyIsAKeyAndNotATurn() {
+    void emptyKeyAlwaysMapsToSamePartition() {
         server.createTopic("t", 5);
         List<Integer> partitions = IntStream.range(0, 10)
                 .map(i -> publishKeyed("t", ByteString.EMPTY).getPartition())
@@ -168,7 +168,7 @@ class PublishTest {
 
     @ParameterizedTest
     @CsvSource({"DURABILITY_UNSPECIFIED", "WRITTEN", "FSYNCED"})
-    void answerPromisesTheStrongestDurabilityThereIs(Durability asked) {
+    void responseReportsStrongestAvailableDurability(Durability asked) {
         server.createTopic("t", 1);
 
         PublishResponse published = server.queue()
@@ -178,7 +178,7 @@ class PublishTest {
     }
 
     @Test
-    void replicationIsRefusedWhereThereIsNoneAndNothingIsStored() {
+    void singleNodeRejectsReplicatedDurability() {
         server.createTopic("t", 1);
 
         assertThatCall(() -> server.queue()
@@ -192,7 +192,7 @@ class PublishTest {
     }
 
     @Test
-    void durabilityThatNobodyKnowsIsRefusedNamingTheField() {
+    void rejectsUnknownDurability() {
         server.createTopic("t", 1);
 
         assertThatCall(() -> server.queue()
@@ -230,7 +230,7 @@ class PublishTest {
     }
 
     @Test
-    void deadLetterTopicThatIsThereWithOtherSettingsIsUsedAsItIs() {
+    void existingDeadLetterTopicIsReused() {
         server.createTopic("t", 1);
         server.createTopic("t.dlq", 4);
 

@@ -101,7 +101,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void creditBoundsWhatIsSentAndExplainSaysSo() throws Exception {
+    void creditLimitsDeliveryAndExplainReportsMissingCredit() throws Exception {
         server.fill("t", 5, 10);
         Work work = ready(init(0));
 
@@ -142,7 +142,7 @@ class QueueStreamTest {
 
     @Test
     @Tag("slow")
-    void workerThatFinishesReleasesAndOneThatVanishesCostsAnAttempt() throws Exception {
+    void halfCloseReleasesLeasesButDisconnectCountsAsAttempt() throws Exception {
         server.publish("t", "a");
         Work finishing = ready(init(1));
         finishing.leased();
@@ -158,7 +158,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void nackTakesBackTheRestOfAKeysRunWithoutAnAttempt() throws Exception {
+    void nackReleasesRestOfKeyRunWithoutCountingAttempt() throws Exception {
         for (int i = 0; i < 3; i++) {
             server.queue()
                     .publish(Requests.message("t", "m")
@@ -175,7 +175,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void workerThatReadsNothingIsSentLittleAndHoldsNobodyUp() throws Exception {
+    void stalledWorkerLeasesFewMessagesAndDoesNotBlockOthers() throws Exception {
         open(init(1000), false).next();
         server.fill("t", 200, 100_000);
 
@@ -184,7 +184,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void largeMessagesComeOneAtATime() throws Exception {
+    void largeMessagesAreDeliveredOnePerResponse() throws Exception {
         server.fill("t", 3, 2 << 20);
 
         assertThat(server.queue().receive(receive().setMessagesMax(9).build()).getMessagesCount())
@@ -195,7 +195,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void receiveThatWasGivenUpTakesNothing() {
+    void cancelledReceiveLeasesNoMessages() {
         var waiting = server.futures().receive(receive().build());
         await().until(() -> server.broker().status().subscriptions() == 1);
         waiting.cancel(true);
@@ -208,7 +208,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void eachSettlementIsAnsweredByItself() {
+    void eachSettlementGetsItsOwnResult() {
         server.publish("t", "a");
         String token = server.queue().receive(receive().build()).getMessages(0).getToken();
 
@@ -227,7 +227,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void settlementThatIsNotUnderstoodFailsNeitherItsNeighboursNorItsStream() throws Exception {
+    void invalidSettlementDoesNotFailOtherSettlementsOrStream() throws Exception {
         server.publish("t", "a");
         Work work = ready(init(1));
         Settlement ack = settlement(work.leased().get(0).getToken(), Action.ACK);
@@ -248,7 +248,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void settlementsThatAreNotUnderstoodCountTowardsTheBound() {
+    void invalidSettlementsCountTowardsRequestLimit() {
         SettleRequest request = SettleRequest.newBuilder()
                 .setTopic("t")
                 .setConsumerGroup("g")
@@ -259,7 +259,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void badRequestsNameTheirFieldAndCreateNothing() throws Exception {
+    void invalidRequestsReportFieldAndCreateNoGroup() throws Exception {
         assertThatCall(() ->
                         server.queue().receive(receive().setMessagesMax(1001).build()))
                 .names("messages_max");
@@ -283,7 +283,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void groupThatWasMadeALogGroupStaysOne() {
+    void logGroupRejectsReceive() {
         server.queue()
                 .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
                         .setConsumerGroup("g")
@@ -294,7 +294,7 @@ class QueueStreamTest {
     }
 
     @Test
-    void queueGroupRefusesALogsConsumerAndEndsWithItsTopic() throws Exception {
+    void queueGroupRejectsLogConsumerAndEndsStreamsOnTopicDeletion() throws Exception {
         Work work = ready(init(1));
 
         assertThatEnd(open(init(0).setAckMode(AckMode.LOG), true).awaitFailure())

@@ -111,7 +111,7 @@ class ReflectionTest {
     }
 
     @Test
-    void v1GivesTheContractByTheNameOfAService() {
+    void v1ReturnsProtoFileByServiceName() {
         ServerReflectionResponse response = ask(ServerReflectionRequest.newBuilder()
                 .setFileContainingSymbol("mq.MessageQueueService")
                 .build());
@@ -121,7 +121,7 @@ class ReflectionTest {
     }
 
     @Test
-    void v1alphaGivesTheContractByTheNameOfAService() {
+    void v1alphaReturnsProtoFileByServiceName() {
         io.grpc.reflection.v1alpha.ServerReflectionResponse response =
                 ask(io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
                         .setFileContainingSymbol("mq.AdminService")
@@ -133,7 +133,7 @@ class ReflectionTest {
 
     @ParameterizedTest
     @CsvSource({"mq.proto", "google/protobuf/timestamp.proto", "google/protobuf/duration.proto"})
-    void filesThatTheContractNeedsAreGivenByTheirNames(String file) {
+    void returnsProtoFileAndItsImportsByFileName(String file) {
         ServerReflectionResponse response =
                 ask(ServerReflectionRequest.newBuilder().setFileByFilename(file).build());
 

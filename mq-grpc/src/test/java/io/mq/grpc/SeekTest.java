@@ -70,9 +70,9 @@ class SeekTest {
         commit(4);
     }
 
-    /** The messages are so large that at most one is in flight. */
+    /** Uses large messages, so that the server cannot resend them all before the stale commit arrives. */
     @Test
-    void lateCommitOfWhatWasSentBeforeIsAborted() {
+    void commitOfMessagesDeliveredBeforeSeekIsFenced() {
         server.createTopic("large", 1);
         for (int i = 0; i < 3; i++) {
             var unused = server.queue()
@@ -92,7 +92,7 @@ class SeekTest {
     }
 
     @Test
-    void dryRunTellsWhatWouldBeDone() {
+    void dryRunReportsOffsetsWithoutChangingThem() {
         commit(2);
 
         assertThat(seek(request(EARLIEST).setDryRun(true)).getPartitionsList()).containsExactly(sought(2, 0));
@@ -100,7 +100,7 @@ class SeekTest {
     }
 
     @Test
-    void timeBeforeAllMessagesIsTheBeginningAndOneAfterThemTheEnd() {
+    void seekByTimeIsClampedToStartAndEndOffsets() {
         commit(2);
         StartPosition longAgo = StartPosition.newBuilder()
                 .setTime(Timestamp.newBuilder().setSeconds(0))
@@ -114,7 +114,7 @@ class SeekTest {
     }
 
     @Test
-    void offsetThatIsNotThereIsOutOfRangeWithBothEnds() {
+    void outOfRangeSeekReportsStartAndEndOffsets() {
         assertThatCall(() -> seek(request(offset(4))))
                 .hasCode(Code.OUT_OF_RANGE)
                 .hasReason(Reason.OFFSET_OUT_OF_RANGE)
@@ -123,7 +123,7 @@ class SeekTest {
     }
 
     @Test
-    void seekToNowhereInParticularIsRefused() {
+    void rejectsSeekWithoutTarget() {
         assertThatCall(() -> seek(request(StartPosition.getDefaultInstance())))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
@@ -141,7 +141,7 @@ class SeekTest {
     }
 
     @Test
-    void groupThatWasForgottenAfterASeekBeginsAnew() {
+    void deletingGroupAfterSeekClearsCommitFence() {
         commit(3);
         seek(request(EARLIEST));
         assertThatCall(() -> commit(3)).hasReason(Reason.COMMIT_FENCED);

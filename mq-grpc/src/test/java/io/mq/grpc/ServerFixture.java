@@ -79,7 +79,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     private Leadership leadership = Leadership.ALONE;
     private ManagedChannel channel;
 
-    /** Fixed, so that the limits of the memory shares do not depend on the machine. */
+    /** The heap size for the memory budget. It is fixed, so that the limits do not depend on the machine. */
     private long heapBytes = 1 << 30;
 
     /** @param changed settings, each as {@code key=value} */

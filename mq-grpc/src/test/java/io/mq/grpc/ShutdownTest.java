@@ -49,7 +49,7 @@ class ShutdownTest {
     final ServerFixture server = ServerFixture.with();
 
     @Test
-    void publishesInFlightAreAnsweredBeforeTheServerCloses() throws Exception {
+    void inFlightPublishesCompleteBeforeServerCloses() throws Exception {
         server.createTopic("t", 1);
         server.disk().holdFsyncs();
         List<Future<PublishResponse>> inFlight = new ArrayList<>();
@@ -72,7 +72,7 @@ class ShutdownTest {
     }
 
     @Test
-    void subscriptionsEndWithUnavailableAndTheAdviceToComeBack() {
+    void subscriptionsEndWithUnavailableAndRetryDelay() {
         server.createTopic("t", 1);
         SubscribeClient reader = server.subscribe(Requests.reader("t"));
         SubscribeClient member = server.subscribe(Requests.member("t", "g", "c"));
@@ -89,7 +89,7 @@ class ShutdownTest {
     }
 
     @Test
-    void subscriberThatComesWhileTheBrokerDrainsIsTurnedAway() {
+    void drainingBrokerRejectsNewSubscribers() {
         server.createTopic("t", 1);
         server.broker().drain();
 
@@ -103,7 +103,7 @@ class ShutdownTest {
     }
 
     @Test
-    void subscribersThatKeepComingAreAllTurnedAwayAndNoneIsForgotten() {
+    void subscriptionsRacingWithDrainAllEnd() {
         server.createTopic("t", 2);
         List<SubscribeClient> tails = new ArrayList<>();
         CompletableFuture<Void> draining = null;
@@ -124,7 +124,7 @@ class ShutdownTest {
     }
 
     @Test
-    void portIsFreeAfterwards() {
+    void shutdownReleasesPort() {
         InetSocketAddress address = server.address();
         server.createTopic("t", 1);
         server.subscribe(Requests.reader("t"));
@@ -161,7 +161,7 @@ class ShutdownTest {
     }
 
     @Test
-    void callsThatDoNotFinishHoldTheCloseNoLongerThanTheGrace() {
+    void stuckCallsDelayShutdownOnlyForGracePeriod() {
         server.createTopic("t", 1);
         server.disk().holdFsyncs();
         Future<PublishResponse> stuck =
@@ -191,7 +191,7 @@ class ShutdownTest {
     }
 
     @Test
-    void publishesThatTheDiskReleasesAfterTheServerIsGoneDisturbNobody() throws Exception {
+    void publishesCompletingAfterShutdownLogNoWarnings() throws Exception {
         server.createTopic("t", 1);
         server.disk().holdFsyncs();
         List<Future<PublishResponse>> stuck = new ArrayList<>();
@@ -212,7 +212,7 @@ class ShutdownTest {
     }
 
     @Test
-    void closingWithoutOpenCallsDoesNotWaitForTheGrace() {
+    void shutdownWithoutInFlightCallsSkipsGracePeriod() {
         server.createTopic("t", 1);
         server.subscribe(Requests.reader("t"));
         await().until(() -> server.broker().status().subscriptions() == 1);
@@ -223,9 +223,9 @@ class ShutdownTest {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(GRACE);
     }
 
-    /** Monitoring tools, load balancers, consoles and long polls keep such calls open indefinitely. */
+    /** Monitoring tools and load balancers keep watch calls open indefinitely, so a shutdown must not wait for them. */
     @Test
-    void callsThatMayStayOpenForEverDoNotHoldTheClose() throws Exception {
+    void longLivedCallsDoNotDelayShutdown() throws Exception {
         server.createTopic("t", 1);
         Ends ends = new Ends();
         HealthGrpc.newStub(server.channel()).watch(HealthCheckRequest.getDefaultInstance(), ends.next());
@@ -308,7 +308,7 @@ class ShutdownTest {
     }
 
     @Test
-    void clientsThatVanishWhileTheServerClosesDisturbNobody() throws Exception {
+    void clientDisconnectsDuringShutdownCauseNoErrors() throws Exception {
         ConcurrentLinkedQueue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, e) -> uncaught.add(e));

@@ -66,7 +66,7 @@ class SlowReadersTest {
     }
 
     @Test
-    void readersGetEverythingBesideManyThatStopped() throws Exception {
+    void activeReadersReceiveAllMessagesDespiteStalledReaders() throws Exception {
         stopped(6);
         SubscribeClient reader = SubscribeClient.reading(client(), Requests.reader("t"));
         SubscribeClient member =
@@ -88,7 +88,7 @@ class SlowReadersTest {
     }
 
     @Test
-    void oneReaderThatStoppedIsEndedForOneThatWaits() {
+    void onlyOneStalledReaderIsEndedForOneWaitingReader() {
         List<SubscribeClient> stopped = stopped(2);
         SubscribeClient.reading(client(), Requests.reader("t")).await(MESSAGES);
 
@@ -102,7 +102,7 @@ class SlowReadersTest {
     }
 
     @Test
-    void readerThatStoppedGoesOnWhereNobodyWaits() {
+    void stalledReaderCanResumeIfNoCallWaitsForMemory() {
         SubscribeClient tail = stopped(1).get(0);
         tail.take(MESSAGES);
 
@@ -110,7 +110,7 @@ class SlowReadersTest {
     }
 
     @Test
-    void singleAnswersWaitForTheirTurn() {
+    void unaryResponsesWaitForMemory() {
         stopped(2);
 
         var fetched =

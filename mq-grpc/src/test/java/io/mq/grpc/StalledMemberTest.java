@@ -29,7 +29,7 @@ class StalledMemberTest {
     }
 
     @Test
-    void stalledMemberIsEndedAndItsPartitionsGoToOthersFromTheCommittedOffset() throws Exception {
+    void stalledMemberIsRemovedAndItsPartitionsResumeAtCommittedOffset() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
         SubscribeClient stalled = SubscribeClient.notReading(
@@ -49,7 +49,7 @@ class StalledMemberTest {
     }
 
     @Test
-    void memberThatIsSlowButTakesMessagesStays() throws Exception {
+    void slowMemberThatKeepsReadingStaysInGroup() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 60, 10_000);
         SubscribeClient slow = SubscribeClient.notReading(
@@ -66,7 +66,7 @@ class StalledMemberTest {
     }
 
     @Test
-    void memberWithoutMessagesToTakeStaysHoweverLong() {
+    void idleMemberIsNotConsideredStalled() {
         server.createTopic("t", 1);
         server.publish("t", "only");
         SubscribeClient reading = server.subscribe(Requests.member("t", "g", "reading"));

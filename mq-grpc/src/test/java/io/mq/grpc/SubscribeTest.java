@@ -37,7 +37,7 @@ class SubscribeTest {
     }
 
     @Test
-    void storedMessagesComeInOrderAndThenWhatArrives() {
+    void deliversStoredMessagesInOrderThenNewMessages() {
         server.createTopic("t", 1);
         publish("t", 3);
         SubscribeClient tail = server.subscribe(Requests.reader("t"));
@@ -74,7 +74,7 @@ class SubscribeTest {
     }
 
     @Test
-    void startAtLatestSkipsWhatIsStored() {
+    void startAtLatestSkipsStoredMessages() {
         server.createTopic("t", 1);
         publish("t", 3);
         SubscribeClient member = server.subscribe(Requests.member("t", "g", "c").toBuilder()
@@ -103,7 +103,7 @@ class SubscribeTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "2, 2", "-5, 0"})
-    void startAtAnOffsetBeginsThereOrAtTheNearestThatIsKept(long asked, long first) {
+    void startOffsetIsClampedToRetainedRange(long asked, long first) {
         server.createTopic("t", 1);
         publish("t", 4);
 
@@ -128,7 +128,7 @@ class SubscribeTest {
     }
 
     @Test
-    void startAtATimeBeginsWithTheFirstMessageTakenThenOrLater() {
+    void startTimeSelectsFirstMessageAtOrAfterIt() {
         server.createTopic("t", 1);
         PublishResponse first = server.publish("t", "m0");
         PublishResponse second = publishLaterThan(first);
@@ -175,7 +175,7 @@ class SubscribeTest {
     }
 
     @Test
-    void startAtWhatIsNoTimeIsRefusedNamingTheField() {
+    void rejectsInvalidStartTime() {
         server.createTopic("t", 1);
         StartPosition noTime = StartPosition.newBuilder()
                 .setTime(Timestamp.newBuilder().setNanos(-1))
@@ -188,7 +188,7 @@ class SubscribeTest {
     }
 
     @Test
-    void startPositionCountsOnlyWhereTheGroupHasCommittedNothing() {
+    void committedOffsetOverridesStartPosition() {
         server.createTopic("t", 1);
         publish("t", 4);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
@@ -230,7 +230,7 @@ class SubscribeTest {
     }
 
     @Test
-    void readerOfOnePartitionGetsThatOneAlone() {
+    void singlePartitionSubscriberReceivesOnlyThatPartition() {
         server.createTopic("t", 3);
         SubscribeClient tail = server.subscribe(
                 SubscribeRequest.newBuilder().setTopic("t").setPartition(1).build());
@@ -244,7 +244,7 @@ class SubscribeTest {
     }
 
     @Test
-    void readerOfAnUnknownPartitionIsNotFound() {
+    void subscribingToUnknownPartitionFailsWithNotFound() {
         server.createTopic("t", 1);
 
         assertThatEnd(server.subscribe(SubscribeRequest.newBuilder()
@@ -270,7 +270,7 @@ class SubscribeTest {
     }
 
     @Test
-    void readerOfAWholeTopicGetsPartitionsThatAreAddedFromTheirBeginning() {
+    void addedPartitionsAreDeliveredFromTheirBeginning() {
         server.createTopic("t", 1);
         SubscribeClient tail = server.subscribe(Requests.reader("t", Requests.LATEST));
         await().until(() -> server.broker().status().subscriptions() == 1);
@@ -286,7 +286,7 @@ class SubscribeTest {
     }
 
     @Test
-    void readerStoresNothing() {
+    void subscriberWithoutGroupStoresNoOffsets() {
         server.createTopic("t", 1);
         publish("t", 2);
         server.subscribe(Requests.reader("t")).await(2);

@@ -94,7 +94,7 @@ class TlsTest {
     }
 
     @Test
-    void clientNeedsNoCertificateButHasOneOfTheirAuthorityOrNone() throws Exception {
+    void clientCertificateIsOptionalButMustBeTrusted() throws Exception {
         assertServed(queue(server, trusting("clients")));
         assertServed(queue(server, as("known")));
         assertServed(queue(server, as("node")));
@@ -104,7 +104,7 @@ class TlsTest {
     }
 
     @Test
-    void protocolsOfThePastAreRefused() throws Exception {
+    void rejectsObsoleteTlsVersion() throws Exception {
         assertServed(queue(server, trusting("clients").protocols("TLSv1.2")));
         assertNotServed(queue(server, trusting("clients").protocols("TLSv1.1")));
     }

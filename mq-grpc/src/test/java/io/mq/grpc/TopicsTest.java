@@ -43,7 +43,7 @@ class TopicsTest {
     }
 
     @Test
-    void createdTopicHasOnePartitionUnlessAskedOtherwise() {
+    void partitionCountDefaultsToOne() {
         TopicDescription one =
                 server.queue().createTopic(Requests.topic("one", 0).build()).getTopic();
         TopicDescription three =
@@ -56,7 +56,7 @@ class TopicsTest {
     }
 
     @Test
-    void creatingATopicAgainWithTheSameSettingsSucceedsAndSaysThatItWasThere() {
+    void createTopicWithSameSettingsIsIdempotent() {
         var request = Requests.topic("t", 2)
                 .setConfig(TopicConfig.newBuilder().setRetentionBytes(1 << 20))
                 .build();
@@ -70,7 +70,7 @@ class TopicsTest {
     }
 
     @Test
-    void creatingATopicAgainWithOtherPartitionsIsAlreadyExists() {
+    void createTopicWithDifferentPartitionCountFailsWithAlreadyExists() {
         server.createTopic("t", 2);
 
         assertThatCall(() -> server.queue().createTopic(Requests.topic("t", 3).build()))
@@ -81,7 +81,7 @@ class TopicsTest {
     }
 
     @Test
-    void creatingATopicAgainWithAnotherConfigIsAlreadyExists() {
+    void createTopicWithDifferentConfigFailsWithAlreadyExists() {
         server.createTopic("t", 1);
 
         assertThatCall(() -> server.queue()
@@ -94,7 +94,7 @@ class TopicsTest {
     }
 
     @Test
-    void creatingATopicAgainSucceedsAfterItWasReplayedFromTheJournalToo() throws IOException {
+    void createTopicIsIdempotentAfterJournalReplay() throws IOException {
         var request = Requests.topic("t", 2)
                 .setConfig(TopicConfig.newBuilder()
                         .setRetention(Duration.newBuilder().setSeconds(90).setNanos(123_456_789))
@@ -113,7 +113,7 @@ class TopicsTest {
     }
 
     @Test
-    void descriptionTellsWhatTheTopicSetsAndNothingElse() {
+    void descriptionIncludesOnlyExplicitSettings() {
         Instant before = Instant.now();
         TopicConfig config = TopicConfig.newBuilder()
                 .setRetention(Duration.newBuilder().setSeconds(3600))
@@ -196,7 +196,7 @@ class TopicsTest {
     }
 
     @Test
-    void validationOfCompressedBatchesIsAskedForAndTakenBack() {
+    void compressedBatchValidationCanBeEnabledAndDisabled() {
         TopicConfig asked = TopicConfig.newBuilder().setValidateCompressed(true).build();
         TopicConfig takenBack =
                 TopicConfig.newBuilder().setValidateCompressed(false).build();
@@ -220,7 +220,7 @@ class TopicsTest {
     }
 
     @Test
-    void partitionsCannotBeTakenAway() {
+    void partitionCountCannotBeReduced() {
         server.createTopic("t", 3);
 
         assertThatCall(() ->
@@ -240,7 +240,7 @@ class TopicsTest {
     }
 
     @Test
-    void settingsOutOfBoundsAreRefusedNamingTheField() {
+    void outOfRangeSettingsAreRejectedWithFieldName() {
         assertThatCall(() -> create(TopicConfig.newBuilder().setRetentionBytes(-1)))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .names("config.retention_bytes");
@@ -263,7 +263,7 @@ class TopicsTest {
     }
 
     @Test
-    void deletedTopicIsGoneAndANewOneOfItsNameIsAnother() {
+    void recreatedTopicIsEmptyAndHasNewId() {
         server.createTopic("t", 1);
         server.publish("t", "old");
         int oldId = describe("t").getId();
@@ -298,7 +298,7 @@ class TopicsTest {
     }
 
     @Test
-    void deletingATopicFreesItsDisk() throws Exception {
+    void deletingTopicFreesDiskSpace() throws Exception {
         server.createTopic("t", 1);
         server.fill("t", 20, 100_000);
         assertThat(storedBytes()).isGreaterThan(2_000_000);

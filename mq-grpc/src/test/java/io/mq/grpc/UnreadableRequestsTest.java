@@ -73,7 +73,7 @@ class UnreadableRequestsTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void anyCallIsRefusedAsInvalid(MethodDescriptor<?, ?> method) throws Exception {
+    void everyCallRejectsMalformedRequestAsInvalidArgument(MethodDescriptor<?, ?> method) throws Exception {
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             for (ServerFixture each : new ServerFixture[] {server, front}) {
                 assertThatEnd(end(each.channel(), method, NO_MESSAGE))
@@ -159,9 +159,9 @@ class UnreadableRequestsTest {
                 .hasText("UTF-8");
     }
 
-    /** The bytes are those that protobuf.js writes for an unpaired surrogate. */
+    /** The header value has the invalid bytes that protobuf.js writes for an unpaired surrogate. */
     @Test
-    void headerThatIsNotUtf8IsNamed() throws Exception {
+    void invalidUtf8ErrorNamesHeader() throws Exception {
         byte[] request = ByteString.copyFromUtf8("\n\1t")
                 .concat(ByteString.copyFrom(
                         new byte[] {0x1A, 10, 0x0A, 3, 'a', 'g', 'e', 0x12, 3, (byte) 0xED, (byte) 0xA0, (byte) 0x80}))
@@ -174,9 +174,8 @@ class UnreadableRequestsTest {
         }
     }
 
-    /** The work that the call has started must stop when the call fails. */
     @Test
-    void streamThatTurnsUnreadableLeavesNothingBehind() throws Exception {
+    void malformedRequestOnOpenStreamEndsItsSubscription() throws Exception {
         CompletableFuture<Throwable> end = new CompletableFuture<>();
         StreamObserver<byte[]> requests = ClientCalls.asyncBidiStreamingCall(
                 server.channel()
@@ -212,7 +211,7 @@ class UnreadableRequestsTest {
     }
 
     @Test
-    void refusalOfBatchesNamesTheField() {
+    void malformedBatchRequestErrorNamesField() {
         assertThatCall(() -> {
                     throw end(server.channel(), MessageQueueServiceGrpc.getPublishBatchMethod(), NO_MESSAGE);
                 })

@@ -43,7 +43,7 @@ class WatchLeaderTest {
     }
 
     @Test
-    void leaderIsToldAtOnceAndAfterEachChange() {
+    void leaderIsReportedImmediatelyAndAfterEachChange() {
         Iterator<Leader> watched = watch(node);
         assertThat(watched.next().getNodeId()).isEmpty();
 
@@ -65,7 +65,7 @@ class WatchLeaderTest {
     }
 
     @Test
-    void nodeAloneLeadsAndPromisesNothing() {
+    void singleNodeReportsItselfAsLeaderWithoutHeartbeatInterval() {
         Leader leader = watch(alone).next();
         assertThat(leader.getNodeId()).isEqualTo(alone.broker().status().nodeId());
         assertThat(leader.getGrpcAddress()).isEmpty();

@@ -63,7 +63,7 @@ class WireContractTest {
     }
 
     @Test
-    void theFourCallsOfTheFirstReleaseHaveTheirNames() {
+    void theMethodNamesOfTheFirstReleaseAreUnchanged() {
         assertThat(MessageQueueServiceGrpc.getCreateTopicMethod().getFullMethodName())
                 .isEqualTo("mq.MessageQueueService/CreateTopic");
         assertThat(MessageQueueServiceGrpc.getPublishMethod().getFullMethodName())

@@ -37,10 +37,10 @@ import org.glassfish.grizzly.nio.transport.TCPNIOTransport;
 @WebListener
 public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
-    /** Must match the name that the launcher uses. */
+    /** The JMX name of this bean. Must match the name under which the launcher looks the bean up. */
     private static final String NAME = "io.mq:type=Http";
 
-    /** Payara does not publish these classes to compile against, so they are used through reflection. */
+    /** The names of Payara's internal classes. They are unavailable at compile time, so they are used by reflection. */
     private static final String SERVICES = "org.glassfish.internal.api.Globals";
 
     private static final String CONFIG = "org.glassfish.grizzly.config.dom.NetworkConfig";
@@ -105,7 +105,8 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
     }
 
     /**
-     * Enables TLS until the server exits, so that connections are still encrypted after the application has stopped.
+     * Enables TLS. The TLS filter is never removed, because the HTTP listener outlives the application and must not
+     * fall back to plaintext.
      */
     private static void secure(ServerTls server) {
         TlsFilter.putInto((TCPNIOTransport) askListener("getTransport"), server);

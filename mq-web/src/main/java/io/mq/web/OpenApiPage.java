@@ -19,8 +19,8 @@ import org.yaml.snakeyaml.Yaml;
 
 /**
  * Serves the OpenAPI document as YAML, or as JSON on request. The build generates the document from the operations in
- * {@code META-INF/openapi.yaml} and from the Java records for JSON bodies. Payara's own generated document is not used,
- * because it lacks the errors and has only one body type per operation.
+ * {@code META-INF/openapi.yaml} and from the Java records for JSON bodies. Payara could generate a document too, but it
+ * would omit the error responses and list only one body type per operation.
  */
 @WebServlet({OpenApiPage.PATH, OpenApiPage.PATH + "/"})
 public class OpenApiPage extends HttpServlet {
@@ -46,7 +46,11 @@ public class OpenApiPage extends HttpServlet {
         return json.toJson(document).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param server the text that declares the server URL in the document, as a format string that takes the URL */
+    /**
+     * Replaces the document's server URL, {@code /}, with the path prefix of a reverse proxy, if there is one.
+     *
+     * @param server the document's declaration of that URL, with {@code %s} in place of the URL
+     */
     private static byte[] withPrefix(String prefix, byte[] document, String server) {
         return prefix.isEmpty()
                 ? document

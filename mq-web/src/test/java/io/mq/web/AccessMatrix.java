@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.Yaml;
 
-/** Calls the REST operations with each kind of credentials. The server needs a topic "orders", which gets deleted. */
+/**
+ * Calls each REST operation with each kind of credentials. The server must have a topic named "orders". One of the
+ * operations deletes that topic.
+ */
 public final class AccessMatrix {
 
     /** These operations need only authentication. Lists omit the items that the caller may not see. */
@@ -74,7 +77,7 @@ public final class AccessMatrix {
                 .flatMap(path -> ((Map<?, ?>) path.getValue())
                         .keySet().stream()
                                 .map(method -> method.toString().toUpperCase(Locale.ROOT) + " " + path.getKey()))
-                // Deletions run last, because other operations need the objects.
+                // Run DELETE operations last, because the other operations need the resources that they remove.
                 .sorted(Comparator.comparing((String operation) -> operation.startsWith("DELETE"))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
@@ -96,14 +99,14 @@ public final class AccessMatrix {
                     .as("%s with %s", operation, credentials)
                     .isEqualTo(401);
         }
-        var unpermitted = assertThat(ask(operation, stranger).statusCode()).as("%s without the right", operation);
+        var unpermitted = assertThat(ask(operation, stranger).statusCode()).as("%s without permission", operation);
         if (isProbe || FOR_EVERY_USER.contains(operation)) {
             unpermitted.isBetween(200, 299);
         } else {
             unpermitted.isEqualTo(403);
         }
         assertThat(ask(operation, admin).statusCode())
-                .as("%s with the right", operation)
+                .as("%s with permission", operation)
                 .isNotIn(401, 403, 405, 415, 500);
     }
 

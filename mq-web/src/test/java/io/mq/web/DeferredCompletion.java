@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Delays {@link AsyncContext#complete} until the thread that dispatched the request has returned, as the Servlet
- * specification requires. Grizzly's servlet container, which only the tests use, completes immediately. It then recycles
- * request objects that are still in use, and a later request gets no response.
+ * specification requires. This works around a bug in Grizzly's own servlet container, which only the tests use. That
+ * container completes at once and recycles request objects that are still in use, so a later request gets no response.
  */
 final class DeferredCompletion implements Filter {
 

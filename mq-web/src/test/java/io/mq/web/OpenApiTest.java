@@ -102,7 +102,7 @@ class OpenApiTest {
     }
 
     @Test
-    void hasAllOperations() {
+    void documentsAllOperations() {
         List<String> documented = ((Map<?, ?>) at(DOCUMENT, "paths"))
                 .entrySet().stream()
                         .flatMap(item -> ((Map<?, ?>) item.getValue())
@@ -114,7 +114,7 @@ class OpenApiTest {
     }
 
     @Test
-    void hasTheParametersOfEachOperationWithTheirDefaultsAndBounds() {
+    void documentsParametersWithDefaultsAndBounds() {
         operations().forEach((operation, methods) -> {
             List<String> declared = methods.stream()
                     .flatMap(UndeclaredInputFilter::queryParameters)
@@ -159,7 +159,7 @@ class OpenApiTest {
     }
 
     @Test
-    void hasTheMembersOfEachBody() {
+    void documentsAllRequestBodyFields() {
         operations()
                 .forEach((operation, methods) -> methods.stream()
                         .flatMap(method -> Arrays.stream(method.getParameterTypes()))
@@ -171,7 +171,7 @@ class OpenApiTest {
     }
 
     @Test
-    void hasTheMembersOfEachAnswer() {
+    void documentsAllResponseFields() {
         operations()
                 .forEach((operation, methods) -> methods.forEach(method -> {
                     Type answer = method.getGenericReturnType() instanceof ParameterizedType later

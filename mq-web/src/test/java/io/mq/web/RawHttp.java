@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Sends requests byte for byte. Ordinary clients correct or reject the malformed requests that a server must handle.
+ * An HTTP client that sends requests byte for byte. Tests need it for malformed requests, which ordinary clients would
+ * correct or reject.
  */
 public record RawHttp(InetSocketAddress server) {
 

@@ -116,7 +116,7 @@ public abstract class RequestsContract {
         String state = send(get("/api/v1/topics", 200)).body()
                 + send(get(TOPIC, 200)).body()
                 + send(get("/api/v1/groups/g", 200)).body();
-        // These JSON fields change over time even without requests.
+        // Remove the fields that change over time even without requests.
         return state.replaceAll("\"(\\w+PerSecond|lagSeconds|trend|state)\":[^,}]*", "");
     }
 
@@ -180,7 +180,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> bothSpellingsWorkAndNothingMovesInADryRun() {
+    Stream<DynamicTest> acceptsSnakeAndCamelCaseAndDryRunChangesNothing() {
         return Stream.concat(
                 tests(
                         post(SEEK, "{\"topic\":\"t\",\"to\":\"earliest\",\"dry_run\":true}", 200, "\"offset\":0"),
@@ -221,7 +221,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> numbersAreTakenAsTheyAreWrittenOrRefused() {
+    Stream<DynamicTest> numbersAreParsedExactlyOrRejected() {
         return tests(
                 post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":4294967298}", 400, "partitions", "4294967298"),
                 post("/api/v1/topics", "{\"name\":\"x\",\"partitions\":1.5}", 400, "partitions", "1.5"),
@@ -283,7 +283,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> otherTypesAndOtherNamesOfValuesAreRefused() {
+    Stream<DynamicTest> rejectsWrongTypesAndInvalidValues() {
         return tests(
                 post(MESSAGES, "{\"payload\":12}", 400, "payload must be text"),
                 post(MESSAGES, "{\"payload\":{\"a\":1}}", 400, "payload", "an object"),
@@ -365,7 +365,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> textIsReadInItsEncodingOrRefused() {
+    Stream<DynamicTest> bodyIsDecodedInItsCharsetOrRejected() {
         String message = "{\"encoding\":\"utf8\",\"payload\":\"grüße\"}";
         Row stored = post(MESSAGES, message, 201);
         Row refused = post(MESSAGES, message, 400, "UTF-8 at byte");
@@ -404,7 +404,7 @@ public abstract class RequestsContract {
     }
 
     @Test
-    void textThatWasTakenIsTheTextThatWasSent() throws IOException {
+    void latin1TextIsStoredAsUtf8() throws IOException {
         assertStatus(201, post("/api/v1/topics", "{\"name\":\"text\"}", 201));
         Row latin = post("/api/v1/topics/text/messages", "{\"encoding\":\"utf8\",\"payload\":\"grüße\"}", 201)
                 .as(StandardCharsets.ISO_8859_1, "application/json; charset=ISO-8859-1");
@@ -415,7 +415,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> base64IsTakenInEachOfItsForms() {
+    Stream<DynamicTest> acceptsStandardUrlSafeAndUnpaddedBase64() {
         return tests(
                 post(MESSAGES, "{\"payload\":\"+/+/\"}", 201),
                 post(MESSAGES, "{\"payload\":\"-_-_\"}", 201),
@@ -427,7 +427,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> parametersAreReadLikeMembers() {
+    Stream<DynamicTest> parametersAreValidatedLikeJsonFields() {
         return tests(
                 get(STORED + "?ofset=2", 400, "ofset is not known", "the closest match is offset"),
                 get(STORED + "?offset=abc", 400, "offset must be a whole number", "abc"),
@@ -480,7 +480,7 @@ public abstract class RequestsContract {
     }
 
     @TestFactory
-    Stream<DynamicTest> anyBodyIsAMessageAndHttpErrorsAreExplained() {
+    Stream<DynamicTest> rawBodiesArePublishedAndHttpErrorsAreExplained() {
         return tests(
                 post(MESSAGES, "hello", 201, "\"offset\"").with(),
                 post(MESSAGES, "", 201),
@@ -520,7 +520,7 @@ public abstract class RequestsContract {
                 "a/b/c",
                 ""
             })
-    void answersAreJsonInUtf8HoweverItIsAskedFor(String accept) throws IOException {
+    void acceptHeaderVariantsAllYieldUtf8Json(String accept) throws IOException {
         Answer answer = send(get(TOPIC, 200).with("Accept: " + accept));
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
@@ -538,7 +538,7 @@ public abstract class RequestsContract {
                 "application/json | text/plain",
                 "*/* | text/plain"
             })
-    void metricsAreWrittenAsTheScraperLikesThemBest(String accept, String type) throws IOException {
+    void metricsFormatFollowsAcceptHeader(String accept, String type) throws IOException {
         Answer answer = send(get("/metrics", 200).with("Accept: " + accept));
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
@@ -547,7 +547,7 @@ public abstract class RequestsContract {
 
     /** Apache HttpClient sends this Upgrade header by default. RFC 9110, 7.8, lets servers ignore it. */
     @Test
-    void offersOfOtherProtocolsAreIgnored() throws IOException {
+    void upgradeHeaderIsIgnoredUnlessRequestHasBody() throws IOException {
         String[] offer = {"Connection: Upgrade", "Upgrade: TLS/1.2"};
 
         assertStatus(200, get(TOPIC, 200).with(offer));

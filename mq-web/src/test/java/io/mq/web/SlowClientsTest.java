@@ -33,7 +33,7 @@ class SlowClientsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Larger than the kernel's send buffer. */
+    /** A message size that exceeds the kernel's send buffer. */
     private static final int LARGE = 6 << 20;
 
     private static final long HEAP_BYTES = 128 << 20;
@@ -152,7 +152,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void pipeliningConnectionsTakeTurns() throws IOException {
+    void pipeliningConnectionsAreServedFairly() throws IOException {
         int pipelined = 200;
         CompletableFuture<Void> allSent = new CompletableFuture<>();
         Queue<String> served = new ConcurrentLinkedQueue<>();
@@ -166,7 +166,8 @@ class SlowClientsTest {
         allSent.complete(null);
         await().atMost(TIMEOUT).until(() -> served.size() >= pipelined);
 
-        // There are more connections than threads, yet all are served before any pipeline can have ended.
+        // All 8 connections must appear among the first 200 responses. If each of the 4 threads served one whole
+        // pipeline at a time, some connections would be missing.
         assertThat(served.stream().limit(pipelined).distinct()).hasSize(8);
     }
 
@@ -188,7 +189,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void clientsThatSendSlowlyHoldNoThreadAndOnlyWhatTheyHaveSent() throws IOException {
+    void slowUploadsHoldNoThreadAndAreChargedOnlyForReceivedBytes() throws IOException {
         for (int i = 0; i < 100; i++) {
             open(request("POST " + MESSAGES, LARGE, "{\"payload\""));
         }
@@ -203,9 +204,10 @@ class SlowClientsTest {
 
     @Test
     void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
-        // Each byte is charged four times. Only the last byte sent takes the charge above seven eighths of the memory
-        // share, which makes the node reserve memory for the whole body. That reservation therefore proves that the
-        // node has read every byte sent. With bytes still unread, closing the socket would reset the connection.
+        // The node must have read all sent bytes before it closes the socket, or the client would see a reset instead
+        // of end-of-stream. So choose a size whose last byte has a visible effect. Each byte is charged four times, and
+        // the last one takes the charge above 7/8 of the memory share. The node then reserves memory for the whole
+        // body, which the test can wait for.
         int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
         await().atMost(TIMEOUT).until(() -> requests.used() >= 4L * LARGE);
@@ -246,7 +248,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void clientThatReadsNoResponsesWithoutABodyIsDisconnected() throws IOException {
+    void clientThatNeverReadsHeadResponsesIsDisconnected() throws IOException {
         byte[] requests =
                 "HEAD /api/v1/topics HTTP/1.1\r\nHost: mq\r\n\r\n".repeat(100).getBytes(US_ASCII);
         OutputStream client = open("").getOutputStream();
@@ -260,7 +262,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void longPollCountsUntilTheBrokerAnswersEvenIfItsClientHasGone() throws IOException {
+    void abandonedLongPollCountsTowardsLimitUntilBrokerResponds() throws IOException {
         String poll = "/api/v1/topics/t/partitions/0/messages?offset=0&wait=";
         while (!http.send("GET", poll + "1ms", new byte[0]).body().contains("'http-long-polls'")) {
             for (int i = 0; i < 50; i++) {
@@ -278,7 +280,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void bodyIsAskedForWithAnInterimResponse() throws IOException {
+    void expectHeaderGets100Continue() throws IOException {
         Socket client = open("POST %s HTTP/1.1\r\nHost: mq\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n"
                 .formatted(MESSAGES));
         assertThat(client.getInputStream().readNBytes(25))

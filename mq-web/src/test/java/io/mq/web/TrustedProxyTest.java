@@ -64,7 +64,7 @@ class TrustedProxyTest {
     }
 
     @Test
-    void locationAndOpenApiHaveThePrefixOnlyOfATrustedProxy() throws IOException {
+    void locationAndOpenApiUsePrefixOnlyFromTrustedProxy() throws IOException {
         try (WebFixture node = node("off");
                 WebFixture trustingNobody = node.follower(directory.resolve("follower"))) {
             RawHttp http = new RawHttp(node.address());

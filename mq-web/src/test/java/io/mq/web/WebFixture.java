@@ -74,7 +74,7 @@ public final class WebFixture implements AutoCloseable {
     private final ExchangeFilter exchanges;
     private final LeaderWait leaderWait;
 
-    /** Responses that JAX-RS handled outside the HTTP worker threads. */
+    /** Records each response that JAX-RS handled outside the HTTP worker threads. Must stay empty. */
     private final Set<String> foreignThreads = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService workers = DeferredCompletion.workers(WORKERS, 4);
@@ -156,7 +156,7 @@ public final class WebFixture implements AutoCloseable {
                 .getWebServerConfig()
                 .addProbes(new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe());
         server.start();
-        // The timeout is long, so that a test decides when a wait ends.
+        // Use a long timeout, so that requests wait until the test elects a leader.
         leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));
         exchanges = ExchangeFilter.putInto(
                 listener.getTransport(),

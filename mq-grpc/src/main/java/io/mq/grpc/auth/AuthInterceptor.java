@@ -109,7 +109,8 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Starts a call after asynchronous authentication. Runs outside gRPC's handler, so it must report failures itself.
+     * Starts a call whose authentication finished after {@code interceptCall} had returned. gRPC cannot catch
+     * exceptions at that point, so this method closes the call itself if the start fails.
      */
     private static <Q> void beginLate(ServerCall<Q, ?> call, PendingCall<Q> pending, Supplier<Listener<Q>> begin) {
         try {
@@ -119,7 +120,9 @@ public final class AuthInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Starts the call's handler. If that fails, closes the call and returns a listener that ignores all events. */
+    /**
+     * Starts the call's handler. If the start fails, closes the call and returns a listener that ignores all events.
+     */
     private static <Q> Listener<Q> beginOrRefuse(ServerCall<Q, ?> call, Supplier<Listener<Q>> begin) {
         try {
             return begin.get();
@@ -163,8 +166,8 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     /**
-     * A listener for a call that is still being authenticated. It requests no messages, and buffers the call's events
-     * until the handler has started. Messages sent with the call may arrive while the handler is starting.
+     * A listener that buffers a call's events during authentication, and replays them once the handler has started. It
+     * requests no messages itself. It must still buffer messages, because the handler may request them while it starts.
      */
     private static final class PendingCall<Q> extends Listener<Q> {
 

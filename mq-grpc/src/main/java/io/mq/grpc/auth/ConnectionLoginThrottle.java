@@ -10,24 +10,23 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Throttles a connection that has sent only failed logins: stops reading from it, and closes it after a delay.
- * Rejecting each attempt would cost the server as much as serving a call. Closing immediately would only make the
- * attacker reconnect, which costs a handshake.
+ * Slows down password guessing. If a connection has many failed logins and no successful one, the server stops reading
+ * from it and closes it after a delay.
+ *
+ * <p>The alternatives are more expensive. Rejecting an attempt costs as much as serving a call, and closing the
+ * connection at once makes the attacker reconnect, which costs a handshake.
  *
  * <p>Confined to the connection's event loop.
  */
 public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter {
 
     /**
-     * The number of distinct wrong credentials that triggers the throttle. A person tries far fewer on one connection,
-     * and a program with an outdated password always sends the same one.
+     * The number of distinct wrong credentials that triggers the throttle. Legitimate clients stay below this limit: a
+     * person mistypes only a few times, and a program with an outdated password repeats that one password.
      */
     public static final int FAILED_LOGINS_MAX = 20;
 
-    /**
-     * How long a throttled connection stays open. Equals the longest time that the server makes a client address wait
-     * between password attempts.
-     */
+    /** How long a throttled connection stays open. Matches the longest backoff of the per-address login throttle. */
     static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Channel socket;
@@ -36,8 +35,8 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
     private final Set<Integer> failedLogins = new HashSet<>();
 
     /**
-     * Whether any call on this connection was accepted. The connection is then never throttled, because it may belong
-     * to a proxy that mixes an attacker's calls with legitimate ones.
+     * Whether any call on this connection was accepted. Such a connection is never throttled. It may come from a proxy,
+     * and throttling one attacker would then block all of the proxy's legitimate users.
      */
     private boolean hasServed;
 
@@ -70,8 +69,8 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
     }
 
     /**
-     * Records an accepted call and lifts the throttle. The throttle may have started while the call's password was
-     * being checked.
+     * Records an accepted call. Also lifts the throttle, which other calls may have triggered while this call's
+     * password was being checked.
      */
     void served() {
         hasServed = true;
@@ -82,7 +81,10 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
         }
     }
 
-    /** Ignores read requests, which the TLS and HTTP/2 handlers issue even when auto-read is off. */
+    /**
+     * Drops read requests, so that the throttled connection stays unread. Turning off auto-read is not enough, because
+     * the TLS and HTTP/2 handlers request reads explicitly.
+     */
     @Override
     public void read(ChannelHandlerContext context) {}
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the error responses to throttled logins, to slow down password guessing. Each delayed call counts towards its
- * connection's limit on concurrent calls. At that limit the client can make no further attempts, which keeps the event
- * loops free for other clients.
+ * Delays the error responses to throttled logins, to slow down password guessing. A delayed call stays open, so an
+ * attacker soon reaches the connection's limit on concurrent calls and has to wait. This keeps the event loops free for
+ * other clients.
  *
  * <p>Thread-safe.
  */
@@ -29,8 +29,8 @@ final class DelayedRejections {
     private final Semaphore capacity = new Semaphore(HELD_MAX);
 
     /**
-     * Rejects a call that failed authentication. The rejection is delayed if the error has a retry-after time, because
-     * the caller must then wait anyway.
+     * Rejects a call that failed authentication. If the error has a retry-after time, the rejection is delayed. The
+     * delay does not hurt a legitimate caller, which has to wait that long before retrying anyway.
      *
      * @param loop the call's event loop
      */

@@ -66,7 +66,7 @@ public final class CallSubscriber implements MessageSubscriber {
     @Override
     public void end(BrokerException reason) {
         if (call.isCancelled()) {
-            // The client has disconnected, and the connection's event loop may already have stopped.
+            // Do not send the error. The client is gone, and the connection's event loop may already have stopped.
             return;
         }
         call.onError(StatusMapping.toException(reason));

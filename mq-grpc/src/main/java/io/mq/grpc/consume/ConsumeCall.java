@@ -8,13 +8,16 @@ import io.mq.proto.ConsumeRequest;
 import java.util.function.Supplier;
 
 /**
- * Dispatches a Consume call to the handler for its ack mode. The call reads a log unless its first request selects
- * queue mode.
+ * Dispatches a Consume call to the handler for its ack mode. The call starts in log mode, and switches to queue mode if
+ * its first request asks for that.
  *
  * <p>Confined to the call's event loop.
  */
 public final class ConsumeCall implements StreamObserver<ConsumeRequest> {
-    /** Handles the call in one ack mode. The handler must request each further inbound message itself. */
+    /**
+     * Handles the call in one ack mode. Automatic inbound flow control is disabled, so the handler must call
+     * {@code request(1)} for each message that it wants to read.
+     */
     interface Mode extends StreamObserver<ConsumeRequest> {
         /** Called when the buffered responses have been written to the socket. */
         void drained();

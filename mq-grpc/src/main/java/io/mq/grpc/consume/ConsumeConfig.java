@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 public record ConsumeConfig(Duration heartbeatInterval, Duration releaseTimeout, ScheduledExecutorService scheduler) {
 
     /**
-     * A consumer is sent more data while fewer than this many bytes are buffered for its socket. The socket stays busy,
-     * because sending this amount takes about as long as reading the next chunk from the log.
+     * The server sends a consumer more data when fewer than this many bytes are buffered for its socket. This amount is
+     * enough to keep the socket busy while the next chunk is read from the log.
      */
     static final int READY_BYTES = 256 << 10;
 

@@ -44,8 +44,8 @@ import java.util.concurrent.Future;
 public final class ConsumeStream implements ConsumeCall.Mode {
 
     /**
-     * The limit on responses that are still being prepared or that the consumer has not read. At this limit, the stream
-     * stops reading requests.
+     * The stream stops reading requests when this many responses are outstanding. A response is outstanding while it is
+     * being prepared or is still in the send buffer.
      */
     private static final int ANSWERS_MAX = 1000;
 
@@ -74,7 +74,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     private boolean hasEnded;
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** The number of requests awaiting a response, plus the responses sent since the send buffer last drained. */
+    /** The number of outstanding responses, which are being prepared or may still be in the send buffer. */
     private int answersDue;
 
     private boolean isReading;
@@ -222,9 +222,9 @@ public final class ConsumeStream implements ConsumeCall.Mode {
             if (group.isEmpty()) {
                 throw invalid("commit", "requires a consumer_group, but this stream was opened without one");
             }
-            // Check that the commit covers only messages that were sent. A per-shard stream also accepts commits for
-            // messages that an earlier stream delivered. It therefore makes this check only if it is sending the
-            // partition in the commit's generation.
+            // Reject a commit for messages that this stream has not sent. Per-shard streams are an exception: after a
+            // reconnect, the consumer may commit messages that it received on its previous stream. So check a per-shard
+            // stream only if it is delivering this partition in the commit's generation.
             if (!(source instanceof ShardMessageSource)
                     || owned.has(new OwnedKey(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
                 owned.requireSent(commit);

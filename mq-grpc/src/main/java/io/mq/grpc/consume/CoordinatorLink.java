@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CoordinatorLink {
 
-    /** The timeout of the first join. Equals the time that any other call waits for a leader. */
+    /** The timeout of the first join. Matches the time that other calls wait for a leader to be elected. */
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
 
     /** The timeout of a rejoin, long enough for several elections. After that, the client should try another node. */
@@ -34,7 +34,10 @@ final class CoordinatorLink {
 
     private static final long RETRY_MILLIS_MIN = 50;
 
-    /** The longest backoff. Well below the time that a new coordinator waits for members to rejoin. */
+    /**
+     * The longest backoff between join attempts. A new coordinator waits only a limited time for members to rejoin, so
+     * the backoff must stay well below that time.
+     */
     private static final long RETRY_MILLIS_MAX = 400;
 
     interface Member {
@@ -107,11 +110,12 @@ final class CoordinatorLink {
 
     private ConsumeInit rejoining() {
         List<Position> held = member.held();
-        // If the group already has a member with this id, do not fence that member. It may be the same client, which
-        // has rejoined through another node.
+        // Set "yields", so that this rejoin fails if the group already has a member with the same id. The client may
+        // have reconnected through another node, and this stale proxy member must not fence it.
         ConsumeInit.Builder again =
                 init.toBuilder().setRejoin(Rejoin.newBuilder().addAllHeld(held).setYields(true));
-        // Clear the start position, so that partitions added in the meantime are read from their oldest message.
+        // A consumer without a group has already applied its start position. Clear that position, so that partitions
+        // created since then are read from their oldest message.
         return init.getConsumerGroup().isEmpty() && !held.isEmpty()
                 ? again.clearStart().build()
                 : again.build();

@@ -10,8 +10,8 @@ import io.mq.proto.LargeMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The message source for a consumer whose group coordinator is this node. This node then delivers all partitions
- * itself.
+ * The message source that is used when this node both coordinates the consumer's group and delivers all of the
+ * consumer's partitions.
  */
 record CoordinatorMessageSource(Session session, String group, String client) implements MessageSource {
 

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Connects consumers to their group coordinators, on this node or on another. This node makes one Join call
- * to the coordinator for each consumer. These calls carry no messages, so they can share a connection.
+ * Connects consumers to their group coordinators, which may be on this node or on another. This node opens one Join
+ * call per consumer. Join calls carry only control traffic, such as assignments, so many of them share a connection.
  *
  * <p>Thread-safe.
  */

@@ -126,8 +126,9 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
             join(requests);
             return;
         }
-        // The start position depends on the current end offsets, so catch up with the leaders first. If a shard has no
-        // leader, time out and use the local replica.
+        // A start position such as "latest" depends on the current end offsets, so first let this node's replicas catch
+        // up with their leaders. If that times out, for example because a shard has no leader, join with the end
+        // offsets that this node has.
         var unused = catchUp.get()
                 .copy()
                 .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -196,7 +197,8 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     }
 
     /**
-     * Sends the revocation. Does nothing if the stream has ended, because leaving the group frees all its partitions.
+     * Notifies the consumer that a partition is revoked. Does nothing if the stream has ended, because the consumer has
+     * then left the group and lost all of its partitions anyway.
      */
     @Override
     public void revoked(Topic topic, PartitionId partition, long generation, Runnable onReleased) {

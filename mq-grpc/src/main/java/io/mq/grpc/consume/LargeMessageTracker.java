@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks the large messages sent on a call, to detect a client whose receive limit is too low. gRPC clients accept at
- * most 4 MiB by default. They reset the stream when a larger message starts or finishes arriving, and the server sees
- * only a cancellation.
+ * Detects clients that disconnect because a message exceeds their receive limit, which is 4 MiB by default in gRPC.
+ * Such a client resets the stream, and the server sees only an ordinary cancellation. This class therefore remembers
+ * which large message was sent on the call before the cancellation.
  *
  * <p>Thread-safe.
  */
@@ -18,7 +18,10 @@ public final class LargeMessageTracker {
     /** The default receive limit of gRPC clients, such as {@code GrpcUtil.DEFAULT_MAX_MESSAGE_SIZE} in Java. */
     private static final int DEFAULT_BYTES_MAX = 4 << 20;
 
-    /** A client that rejects a message cancels the call within this time after the message's last byte was sent. */
+    /**
+     * If a call stays open for this long after a large message was fully sent, the client is assumed to have accepted
+     * the message.
+     */
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private static final String ADVICE =
@@ -60,7 +63,10 @@ public final class LargeMessageTracker {
         }
     }
 
-    /** Called when the send buffer has drained. The client must then have accepted every large message but the last. */
+    /**
+     * Called when the send buffer has drained. Only the newest large message remains a suspect. If the client had
+     * rejected an earlier one, it would have stopped reading, and the buffer would not have drained.
+     */
     public synchronized void drained() {
         if (next != null) {
             suspect = next;

@@ -47,19 +47,19 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     /** Whether a progress report is scheduled. Set by the delivery threads. */
     private final AtomicBoolean isProgressDue = new AtomicBoolean();
 
-    /** The only partition to deliver, if the consumer requested a single partition. */
+    /** The partition to deliver if the consumer requested just one. Empty otherwise. */
     private OptionalInt only = OptionalInt.empty();
 
     private Runnable onReady = () -> {};
 
     /**
-     * Completes when all of the client's commits so far have finished. A partition is released only after that. Commits
-     * and assignments reach the log by different paths. Without the wait, the partition could be assigned to its next
-     * owner before this client's commits are stored.
+     * Completes when all of the client's commits so far have finished. The release of a partition waits for this
+     * future. Commits do not travel over the Join call, so a release could otherwise overtake them, and the partition
+     * would be reassigned before this client's offsets are stored.
      */
     private CompletableFuture<?> commits = CompletableFuture.completedFuture(null);
 
-    /** The state of an assigned partition until it is released. */
+    /** The state of a partition that is assigned to this member and has not been released yet. */
     private static final class Held {
         private final OwnedKey key;
         private final long generation;
@@ -67,7 +67,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
         /** The next offset to send. Written by the delivery threads. */
         private volatile long position;
 
-        /** The last position that the current coordinator knows. */
+        /** This member's position in the partition, as last known to the current coordinator. */
         private long reported;
 
         private boolean isConfirmed;

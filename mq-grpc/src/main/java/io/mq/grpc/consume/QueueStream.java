@@ -26,8 +26,8 @@ import java.util.concurrent.Future;
 /** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
 public final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
     /**
-     * The limit on settlements that are in progress or whose responses the worker has not read. At this limit, the
-     * stream stops reading requests.
+     * The stream stops reading requests when this many settlements are outstanding. A settlement is outstanding while
+     * it is in progress or its response is still in the send buffer.
      */
     private static final int UNANSWERED_MAX = 4000;
 
@@ -40,10 +40,13 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
 
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** The number of settlements in progress, plus one for each request that carried them. */
+    /** The number of settlements in progress. Each request counts as one more, so empty requests are limited too. */
     private int settling;
 
-    /** The number of settlements, counted like {@link #settling}, whose responses may still be in the send buffer. */
+    /**
+     * The number of settlements whose responses may still be in the send buffer. As in {@link #settling}, each request
+     * counts as one more.
+     */
     private int unread;
 
     private boolean isReading;

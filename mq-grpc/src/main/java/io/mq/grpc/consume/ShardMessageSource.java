@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The message source for a per-shard stream. This node leads the shard and sends the partitions that the consumer
- * requests.
+ * The message source for a per-shard stream, which is a Consume call that a consumer opens directly to a shard's
+ * leader. The consumer itself requests the partitions to read.
  */
 record ShardMessageSource(TopicFetchSessions feeds, StuckReaders stuck, String group, String client)
         implements MessageSource {

@@ -39,7 +39,7 @@ abstract class WorkerCall<A> implements Worker {
     /** The leased batch that is waiting for a memory reservation before it can be sent, or null. */
     private LeasedBatch waiting;
 
-    /** Whether the dispatcher has handed over a leased batch that has not been passed to gRPC yet. */
+    /** True from the moment that the dispatcher hands over a leased batch until the batch is passed to gRPC. */
     private volatile boolean isSending;
 
     private volatile int capacity;
@@ -153,7 +153,8 @@ abstract class WorkerCall<A> implements Worker {
     private void hand(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         outbound.send(() -> send(messages, leasedBatch));
         pace.sent(messages.size(), leasedBatch.bytes());
-        // Update the credit before clearing {@code isSending}, so that the dispatcher never sees a stale value.
+        // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
+        // before this batch, and lease too many messages.
         updateCapacity();
         isSending = false;
         resume();

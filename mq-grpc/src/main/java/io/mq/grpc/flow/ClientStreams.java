@@ -28,15 +28,13 @@ final class ClientStreams {
      */
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
 
-    /** Accounts for the request data of one call. */
+    /** Tracks how much request data has arrived for one call. */
     interface Receiver {
 
         /** Called before gRPC buffers the bytes. */
         void received(int bytes);
 
-        /**
-         * Returns whether to shrink the call's receive window, which limits how much unread data the client can send.
-         */
+        /** Returns whether the call's receive window should be small, so that the server buffers less request data. */
         boolean wantsSmallWindow();
     }
 
@@ -105,8 +103,8 @@ final class ClientStreams {
 
         /** Discards the unsent data of a call that gRPC has cancelled, for example at its deadline. */
         void cancelled() {
-            // gRPC may queue its stream reset only after it has reported the cancellation. Defer twice, so that
-            // closeIfReset runs after that reset.
+            // closeIfReset must run after gRPC's own task that resets the stream. gRPC may not have queued that task
+            // yet, so go through the event loop's queue twice.
             later(() -> later(this::closeIfReset));
         }
 
@@ -115,9 +113,9 @@ final class ClientStreams {
                 return;
             }
             var unused = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
-            // Raise a stream error, because that is the only way to tell gRPC about the reset. Handling the error
-            // flushes the connection, but sends no second RST_STREAM. Use CANCEL, because gRPC would count any other
-            // code against the client's limit on resets.
+            // gRPC has not noticed the reset above, and a stream error is the only way to notify it. The error also
+            // flushes the connection, and does not cause a second RST_STREAM. The code must be CANCEL, because gRPC
+            // counts any other code against the client's limit on resets.
             http2.onError(
                     context, true, Http2Exception.streamError(id, Http2Error.CANCEL, "the client is not reading"));
             closeIfReset();
@@ -135,7 +133,7 @@ final class ClientStreams {
         }
 
         private void later(Runnable task) {
-            // A closed connection has no streams, and its event loop may have stopped.
+            // Skip the task if the connection is closed. Its streams are gone, and its event loop may have stopped.
             if (connection.isOpen()) {
                 connection.eventLoop().execute(task);
             }

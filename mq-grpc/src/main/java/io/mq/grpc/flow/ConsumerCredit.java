@@ -6,9 +6,9 @@ import io.mq.proto.Credit;
 import java.util.Map;
 
 /**
- * Tracks how many more messages and bytes a consumer is willing to receive. A batch is sent as long as both counts are
- * positive, so a batch of any size can be delivered. A count may then go negative. The deficit is subtracted from the
- * next credit that the consumer grants.
+ * Tracks how many more messages and bytes a consumer is willing to receive. A batch may be sent whenever both counts
+ * are positive, even if it exceeds them. Otherwise a large batch might never be delivered. For example, sending 100
+ * bytes with a credit of 60 leaves -40, and the consumer must grant more than 40 to receive the next batch.
  *
  * <p>Not thread-safe.
  */

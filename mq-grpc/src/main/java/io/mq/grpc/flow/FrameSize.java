@@ -13,7 +13,9 @@ public final class FrameSize {
     /** The initial size, which is already large enough to deliver small messages efficiently. */
     public static final int MIN = 64 << 10;
 
-    /** Larger responses do not increase throughput, and make other calls wait longer for the socket. */
+    /**
+     * The largest size. Larger responses would not increase throughput, and would delay other calls on the connection.
+     */
     public static final int MAX = 1 << 20;
 
     private final BooleanSupplier isMemoryShort;

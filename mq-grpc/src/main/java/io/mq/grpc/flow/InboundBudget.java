@@ -22,12 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Bounds the memory of request data that no handler has read yet. gRPC buffers each request until it is complete. While
- * a stream is paused, gRPC also buffers up to one HTTP/2 window of further requests. When half of the budget is in use,
- * the windows shrink. When the budget is exceeded, the call with the most buffered bytes fails with RESOURCE_EXHAUSTED.
+ * Limits the memory that gRPC uses for request data that no handler has read yet. This includes incomplete requests,
+ * and up to one HTTP/2 receive window of data for each paused stream. When half of the budget is in use, the receive
+ * windows shrink. When the budget is exceeded, the call with the most buffered bytes fails with RESOURCE_EXHAUSTED.
  *
- * <p>As a tracer factory, this class learns when a request has been read. As an interceptor, it gets access to the
- * call. Thread-safe.
+ * <p>This class must be registered twice: as a tracer factory, to learn when a request has been read, and as an
+ * interceptor, to be able to end calls. Thread-safe.
  */
 public final class InboundBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
 
@@ -43,9 +43,9 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
-     * How long the server tries to send the error status of a rejected call before it resets the stream. The reset is
-     * needed because gRPC keeps the partial request in memory until the status is written. The delay lets a client that
-     * is merely busy still receive the error.
+     * How long to wait after rejecting a call before resetting its stream. gRPC frees the call's partial request only
+     * when the error status has been written, which may never happen if the client does not read. The reset frees the
+     * request regardless. The wait gives a slow client time to receive the error.
      */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -78,8 +78,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
             @Override
             public void onHalfClose() {
-                // The half-close makes the handler execute a single request, so withhold it if the call was rejected. A
-                // rejected request must not take effect, because the client will retry it.
+                // gRPC runs a single-request method when the half-close arrives. Drop the half-close if this budget has
+                // rejected the call. The client will retry, so the request could otherwise take effect twice.
                 if (!tracer.isSingleRequest || tracer.tryComplete()) {
                     super.onHalfClose();
                 }
@@ -87,8 +87,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
 
             @Override
             public void onComplete() {
-                // If this budget ended the call, report a cancellation. The handler did not close the call itself, so
-                // nothing else would make it release its resources.
+                // If this budget ended the call, the handler does not know that the call is closed. Report a
+                // cancellation, so that the handler releases its resources.
                 if (tracer.isEnding) {
                     super.onCancel();
                 } else {
@@ -115,7 +115,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         /** The buffered bytes. Written only while holding the lock of {@code this}. */
         private volatile long pending;
 
-        /** Written only while holding the lock of {@code this}. */
+        /** Whether the call has been rejected to free memory. Written only while holding the lock of {@code this}. */
         private volatile boolean isEnding;
 
         /** Whether the call's only request has been passed to the handler. Guarded by {@code this}. */

@@ -14,22 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The memory budget, shared by all calls, for large messages that are being sent. gRPC copies a whole message into its
- * buffers before the socket accepts any of it. A call waits in a queue if the budget is exhausted. While calls are
- * waiting, a call that holds memory is ended if its client stops reading. Smaller messages are charged to the
- * {@link SendBuffers}.
+ * The memory budget for large outgoing messages, shared by all calls. It is needed because gRPC copies a whole message
+ * into its buffers, however slowly the client reads. Smaller messages are charged to the {@link SendBuffers} instead.
  *
- * <p>Connections are served round-robin, one call per turn. If a call is ended because its client stopped reading, its
- * connection is demoted to the lowest priority for a while.
+ * <p>A call reserves memory before it sends, and waits if the budget is exhausted. Waiting calls are served round-robin
+ * by connection. To free memory for them, the budget ends calls whose clients have stopped reading. The connection of
+ * such a stalled call is demoted: for a while, it is served after all other connections.
  *
  * <p>Thread-safe.
  */
 public final class LargeSendBudget {
 
-    /**
-     * The longest time that a client may stop reading before its call is ended. Applies when few other calls are
-     * waiting for memory.
-     */
+    /** How long a client may stop reading before its call is ended, when few other calls are waiting for memory. */
     static final Duration STUCK_MAX = Duration.ofSeconds(10);
 
     /** How long a client may stop reading before its call is ended, when many other calls are waiting for memory. */
@@ -70,7 +66,9 @@ public final class LargeSendBudget {
         ENDED
     }
 
-    /** @param memory the budget; a message that exceeds the whole budget is admitted when no other is being sent */
+    /**
+     * @param memory the budget; a message that is larger than the whole budget waits until the budget is unused
+     */
     public LargeSendBudget(MemoryAccount memory, LongSupplier nanoTime) {
         this.memory = memory;
         this.nanoTime = nanoTime;
@@ -115,8 +113,8 @@ public final class LargeSendBudget {
                 needed -= isStuck || holder.isEnding ? holder.bytes : 0;
             }
             List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
-            // Try to grant reservations again. Demoting a connection may have moved a smaller message, which fits, to
-            // the head of the queue.
+            // Try again to grant reservations. Demotions change the queue order, and the message that is now first may
+            // be small enough to fit.
             admitted = admit();
         }
         admitted.forEach(reservation -> reservation.onAdmitted.run());
@@ -141,7 +139,8 @@ public final class LargeSendBudget {
     }
 
     /**
-     * Grants reservations in queue order while they fit. The caller must notify the returned calls outside the lock.
+     * Grants reservations in queue order while they fit, and returns them. The caller must run their {@code onAdmitted}
+     * callbacks after releasing the lock.
      */
     private List<SendReservation> admit() {
         List<SendReservation> admitted = new ArrayList<>();
@@ -165,7 +164,7 @@ public final class LargeSendBudget {
     /** The waiting calls of one connection. Guarded by the {@link LargeSendBudget} lock. */
     final class Connection {
 
-        /** In arrival order. */
+        /** The pending reservations, in arrival order. */
         private final Set<SendReservation> waiting = new LinkedHashSet<>();
 
         private boolean isDemoted;
@@ -268,7 +267,10 @@ public final class LargeSendBudget {
             return state == State.SENDING;
         }
 
-        /** Reserves memory for a message and returns true. If none is available, queues the call and returns false. */
+        /**
+         * Reserves memory for a message and returns true. If too little memory is free, queues the call and returns
+         * false.
+         */
         boolean enter(int messageBytes) {
             List<SendReservation> admitted;
             synchronized (LargeSendBudget.this) {

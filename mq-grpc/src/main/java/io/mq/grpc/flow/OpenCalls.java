@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Charges each open call to the memory budget for connections. The limits on connections and on calls per connection
- * are not enough, because together they allow ten million calls. Calls that wait for messages may use only three
- * quarters of the budget, so that producers and operators can still get through.
+ * Charges each open call to the memory budget for connections, and rejects new calls when that budget is full. The
+ * count limits alone would allow ten million calls (connections times calls per connection). Consumer calls may use
+ * only three quarters of the budget, so that they cannot lock out producers and operators.
  *
- * <p>As a tracer factory, this class sees how many bytes a call sends and when it ends. As an interceptor, it rejects
- * calls.
+ * <p>This class must be registered twice: as a tracer factory, to see how many bytes a call sends and when it ends, and
+ * as an interceptor, to reject calls.
  */
 public final class OpenCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
 

@@ -74,9 +74,9 @@ public final class OutboundFlow {
     /**
      * Returns whether a message of this size may be sent now. If not, the call is queued for a reservation.
      *
-     * <p>Messages up to {@link FrameSize#MAX} normally need no reservation, because responses of that size are routine
-     * for a fast consumer. This size threshold drops when memory is low, and drops further when the {@link SendBuffers}
-     * are nearly full. For example, a fan-out to many subscribers can fill the buffers before any socket write happens.
+     * <p>Only messages above a size threshold need a reservation. The threshold is normally {@link FrameSize#MAX}, the
+     * usual response size for a fast consumer. It drops when the {@link SendBuffers} are half full, and again when they
+     * are nearly full. Otherwise, sending one message to many subscribers at once could overflow those buffers.
      */
     public boolean tryReserve(int bytes) {
         return tryReserve(bytes, isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);

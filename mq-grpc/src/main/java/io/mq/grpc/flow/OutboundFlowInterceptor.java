@@ -25,9 +25,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An interceptor that gives each call an {@link OutboundFlow} and charges its responses to the {@link SendBuffers}. Frequent
- * calls with small responses are exempt. gRPC does not expose a call's Netty channel, so this class is also a handler
- * in the listening channel, where it records each accepted connection.
+ * An interceptor that gives each call an {@link OutboundFlow} and charges its responses to the {@link SendBuffers}.
+ * Frequent calls with small responses are exempt.
+ *
+ * <p>Flow control needs the Netty channel of a call, which gRPC does not expose. This class is therefore also installed
+ * as a Netty handler on the listening channel, where it records each accepted connection.
  */
 @Sharable
 public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter implements ServerInterceptor {
@@ -35,8 +37,8 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
     private static final Context.Key<OutboundFlow> OUTBOUND_FLOW = Context.key("outbound-flow");
 
     /**
-     * The methods that are exempt from outbound flow control, because they are called often and have small responses. A
-     * publish stream limits its unsent results itself, by pausing its reads.
+     * The methods that are exempt from outbound flow control, because they are called often and have small responses.
+     * PublishStream has its own flow control: it stops reading requests while too many results are unsent.
      */
     private static final Set<String> SMALL_ANSWERS = Set.of(
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),

@@ -28,7 +28,7 @@ public final class SendBuffers {
     /** The number of bytes that a call may buffer while memory is low. */
     static final int SHORT_READY_BYTES = 4 << 10;
 
-    /** The heap overhead of Netty's objects per buffered message, which exceeds the size of a small message. */
+    /** The heap that Netty's own objects take per buffered message. For small messages, this is most of the cost. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
     private final MemoryAccount memory;
@@ -59,9 +59,9 @@ public final class SendBuffers {
     }
 
     /**
-     * Returns the highest ready threshold that a stream may use. gRPC reports a stream as ready while it buffers fewer
-     * bytes than this threshold. Bytes below the threshold are not charged, so the thresholds of all streams together
-     * must fit in the budget.
+     * Returns the highest ready threshold that a stream may use. A stream can buffer up to its ready threshold before
+     * gRPC reports it as not ready, and only then is it charged to this budget. To bound the uncharged bytes, the
+     * threshold is half of the budget divided by the number of streams.
      */
     private int readyBytesMax() {
         long bytes = memory.limit() / 2 / Math.max(1, streams.get());
@@ -152,8 +152,8 @@ public final class SendBuffers {
         public void sendMessage(A message) {
             int earlierReadyBytes = readyBytes;
             int allowed = Math.min(wantedReadyBytes, readyBytesMax());
-            // Raise the threshold only while the call is ready. gRPC does not call {@code onReady} when a call becomes
-            // ready through a higher threshold.
+            // Raise the threshold only while the call is ready. If the higher threshold itself made the call ready,
+            // gRPC would not call {@code onReady}, and the sender would never resume.
             if (allowed < readyBytes || (allowed > readyBytes && !isShort() && isReady())) {
                 useThreshold(allowed);
             }
@@ -177,15 +177,15 @@ public final class SendBuffers {
                 if (isShort() && readyBytes > SHORT_READY_BYTES) {
                     useThreshold(SHORT_READY_BYTES);
                 }
-                // Check again. If the ready event came just before the bytes were charged, no later event would release
-                // them.
+                // The buffer may have drained between isReady() and add(). No further ready event would then come to
+                // release the charge, so check again.
                 releaseIfReady();
             }
         }
 
         /**
-         * Estimates the memory of earlier unsent responses. gRPC reveals only that their total size was below the ready
-         * threshold.
+         * Estimates the memory of the responses that were buffered while the call was still ready, and so were not
+         * charged. gRPC does not expose their size, so the ready threshold is used as an upper bound.
          */
         private long earlierUnsent(long earlierBytes, int earlierReadyBytes) {
             long bytes = Math.min(earlierReadyBytes, earlierBytes);

@@ -12,8 +12,9 @@ import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * Routes a call by its first request, for example by the consumer group that the request names. This listener reads the
- * first request, selects the serving node, and then hands over both the call and the request.
+ * Routes a call by the content of its first request, such as the name of a consumer group. This listener reads that
+ * request and selects the node that serves the call. It then delegates the request and all later events to a
+ * {@code ForwardedCall}.
  *
  * <p>Confined to the event loop of the caller's connection.
  */
@@ -50,7 +51,8 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     }
 
     /**
-     * Requests the first message in a later task, because gRPC must register this listener before it can deliver one.
+     * Asks gRPC for the first request. This is deferred to a later task, because gRPC has not registered this listener
+     * yet and might deliver the request immediately.
      */
     void begin() {
         loop.execute(() -> caller.request(1));

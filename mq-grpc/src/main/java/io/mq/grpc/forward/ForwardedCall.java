@@ -20,9 +20,9 @@ import java.io.InputStream;
 import java.util.concurrent.Executor;
 
 /**
- * Proxies one call to the leader, relaying requests and responses unchanged. No further request is read from the caller
- * until the call has reached the leader. Until then, the call can be restarted at a different node. If this node
- * becomes the leader in the meantime, it serves the call itself.
+ * Proxies one call to the leader, relaying requests and responses unchanged. Requests are relayed only after the
+ * outgoing call has reached the leader. If the leader changes before then, the call can therefore be restarted at the
+ * new leader, which may be this node.
  *
  * <p>Confined to the event loop of the caller's connection.
  */
@@ -38,19 +38,25 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final Executor loop;
     private final ForwardedMessages requests;
 
-    /** The request that was read to route the call. Null if none was read, or once it has been handed over. */
+    /**
+     * The request that was read to route the call. Null if routing needed no request, and after the request has been
+     * passed to the leader or the local handler.
+     */
     private InputStream first;
 
     /** The outgoing call to the leader. Null while no leader is known. */
     private OutgoingCall outgoing;
 
-    /** Null unless this node serves the call itself. */
+    /** The listener of the local handler. Null unless this node serves the call itself. */
     private RawCall.Reading<?> here;
 
     /** Whether the request stream is half-closed, so that no more requests follow. */
     private boolean isHalfClosed;
 
-    /** The error to report instead of OK after {@link #endLater} has half-closed the outgoing call. Otherwise null. */
+    /**
+     * The error given to {@link #endLater}, or null. If the leader then completes the call with OK, the caller receives
+     * this error instead.
+     */
     private StatusRuntimeException endReason;
 
     /** Whether an attempt has already failed before it reached the leader. Only one such failure is retried. */
@@ -60,8 +66,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private boolean awaitsInit;
 
     /**
-     * Whether this is a queue group stream. Such a stream is ended without a half-close, because a half-close would
-     * release the leases that the worker is still using.
+     * Whether this is a queue group stream. To end such a stream, this node cancels the outgoing call. The leader would
+     * take a half-close to mean that the worker has finished, and would release leases that are still in use.
      */
     private boolean holdsLeases;
 
@@ -386,8 +392,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
 
         /**
-         * Requests the next response if the caller is ready. Only one response at a time waits for the caller's socket,
-         * and it is charged to the {@code SendBuffers} like any other response.
+         * Requests the next response from the leader if the caller is ready to receive it. Responses need no forwarding
+         * budget, because they are relayed one at a time and charged to the {@code SendBuffers} like local responses.
          */
         private void askForAnswer() {
             if (!isAnswerAsked && !isOver() && caller.isReady()) {

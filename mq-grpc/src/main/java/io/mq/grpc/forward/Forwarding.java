@@ -58,8 +58,8 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     private static final Attributes.Key<LeaderConnections> CONNECTIONS = Attributes.Key.create("leader-connections");
 
     /**
-     * The maximum number of calls, over all clients, that may wait for a leader. HTTP/2 limits each call's unread data
-     * to the stream window of 1 MiB, and few calls come close to that.
+     * The maximum number of calls, over all clients, that may wait for a leader. Each waiting call buffers at most one
+     * HTTP/2 stream window (1 MiB) of request data, and usually far less.
      */
     private static final int WAITING_MAX = 2_000;
 
@@ -69,17 +69,18 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
      */
     private static final int WINDOW_BYTES = 128 << 10;
 
-    /** Large enough for the error details in a call's trailers. */
+    /** The size limit for the leader's response headers and trailers. It must be large enough for error details. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** The shortest keepalive interval that gRPC allows. The cluster usually detects a hung leader sooner. */
+    /**
+     * The keepalive interval on connections to a leader. gRPC allows no shorter interval. Keepalive is only a fallback,
+     * because the cluster usually detects a hung leader sooner.
+     */
     private static final long KEEPALIVE_SECONDS = 10;
 
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
 
-    /**
-     * An idle connection to the leader is closed after this time, because a client that rarely calls does not need it.
-     */
+    /** An idle connection to the leader is closed after this time. The next call reopens it. */
     private static final long IDLE_SECONDS = 60;
 
     private static final long CLOSE_MILLIS_MAX = 1_000;
@@ -148,7 +149,9 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
         }
     }
 
-    /** Returns a variant of the method that forwards each call to the leader of the catalog's shard. */
+    /**
+     * Returns a variant of the method that forwards each call to the leader of the shard that stores the topic catalog.
+     */
     ServerMethodDefinition<?, ?> of(ServerMethodDefinition<?, ?> method) {
         return raw(method, (call, headers) -> start(method, call, headers, broker.leadership(), null));
     }

@@ -27,8 +27,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards the calls of one client connection to one shard's leader, over a dedicated connection. The leader limits
- * calls and resets per connection, so on a shared connection one client could use up the limits of all others.
+ * Forwards the calls of one client connection to one shard's leader. Each client connection gets its own connection to
+ * the leader, because the leader limits calls and stream resets per connection. If clients shared a connection, one of
+ * them could exhaust those limits for everyone.
  *
  * <p>Confined to the client connection's event loop, which also serves the connection to the leader.
  */

@@ -20,7 +20,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     private final ServerCall<InputStream, InputStream> raw;
     private final MethodDescriptor<Q, A> method;
 
-    /** The number of messages that the handler requested before {@link #begin} was called. Set to -1 by that call. */
+    /** The number of messages that the handler has requested while waiting for {@link #begin}, or -1 afterwards. */
     private int askedEarly;
 
     private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {
@@ -29,8 +29,8 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     }
 
     /**
-     * Starts the local handler and returns the listener for the call's events. No message is requested from the caller
-     * until {@link Reading#begin}, because a message could arrive before this method has returned the listener.
+     * Starts the local handler and returns the listener for the call's events. The handler's {@code request(n)} calls
+     * are held back until {@link Reading#begin}. Otherwise gRPC could deliver a message before the listener exists.
      */
     static <Q, A> Reading<Q> start(
             ServerMethodDefinition<Q, A> method, ServerCall<InputStream, InputStream> raw, Metadata headers) {
@@ -49,7 +49,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
         }
 
         /**
-         * Requests from the caller the messages that the handler has asked for so far. Must be called once.
+         * Passes the handler's pending {@code request(n)} calls to gRPC. Must be called once.
          *
          * @param given the number of messages already delivered to the handler, which are not requested again
          */

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Asks the {@link Router} at the start of each call whether this node serves or forwards it. On a single node, or on
- * the leader of a cluster's only shard, routing adds no cost after that decision.
+ * Asks the {@link Router} at the start of each call whether to serve the call on this node or to forward it. A single
+ * node, or the leader of a one-shard cluster, uses the local handler directly, so routing adds no cost per message.
  */
 public final class Routing extends HandlerRegistry {
 

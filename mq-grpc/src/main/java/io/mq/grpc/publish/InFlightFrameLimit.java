@@ -3,9 +3,9 @@ package io.mq.grpc.publish;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the number of unacknowledged frames per publish stream. Every frame costs journal time, however small it is,
- * and delays all later commands. The limit therefore depends on how many streams are busy. A lone stream gets enough
- * frames for full throughput. When many streams are busy, each gets only a few, which keeps latency low.
+ * Limits the number of unacknowledged frames per publish stream. Each frame that waits for the journal delays all later
+ * commands, even if the frame is small. To keep latency low, the busy streams therefore share a fixed total of frames.
+ * For example, a lone stream gets 512, enough for full throughput, and 64 streams get 16 each.
  *
  * <p>Thread-safe.
  */

@@ -19,7 +19,7 @@ public final class Inbox<T> {
     private final Consumer<List<T>> taker;
 
     /**
-     * Guarded by {@code this}. Invariant: if the list is not empty, a task to drain it is being or has been submitted.
+     * The items not yet consumed. Adding the first item submits a task that drains them all. Guarded by {@code this}.
      */
     private List<T> waiting = new ArrayList<>();
 

@@ -29,11 +29,11 @@ import java.util.concurrent.Executor;
 
 /**
  * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, a node with a
- * small heap would reject the third of three concurrent 8 MiB messages. Like publish streams, these calls may use half
- * of the journal's memory budget.
+ * small heap would reject publishes as soon as three 8 MiB messages arrive together. Like publish streams, these calls
+ * may use half of the journal's memory budget.
  *
- * <p>Waiting requests stay unparsed in direct memory, charged to {@link Share#GRPC_REQUESTS}. Requests that gRPC has
- * decompressed, or that were read for routing, are already on the heap and do not wait.
+ * <p>A waiting request uses no heap: it stays unparsed in direct memory, charged to {@link Share#GRPC_REQUESTS}.
+ * Requests that were decompressed or read for routing skip the queue, because they are already on the heap.
  */
 public final class LargePublishes {
 
@@ -44,9 +44,9 @@ public final class LargePublishes {
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
 
     /**
-     * Limits the bytes of large publishes in progress. This account is separate from the node's memory budget, for two
-     * reasons. The journal already charges the same bytes to that budget. Also, small commands must not queue behind
-     * large publishes.
+     * Limits the total bytes of large publishes in progress, like a semaphore. The journal's own account cannot be used
+     * for this. The journal charges each publish itself, so the bytes would count twice, and small commands would have
+     * to queue behind large publishes.
      */
     private final MemoryAccount turns;
 
@@ -105,7 +105,10 @@ public final class LargePublishes {
         }
     }
 
-    /** Confined to the call's event loop, except for {@link #close}. */
+    /**
+     * A publish call that holds back a large request until memory is reserved for it. Confined to the call's event
+     * loop, except for {@link #close}.
+     */
     private final class Call<A> extends SimpleForwardingServerCall<Object, A> {
 
         private final MethodDescriptor<Object, A> parser;
@@ -126,7 +129,8 @@ public final class LargePublishes {
             return new SimpleForwardingServerCallListener<>(handler) {
                 @Override
                 public void onMessage(Object request) {
-                    // Deliver any held request first, so that the handler can reject a second request on a unary call.
+                    // If a request is already held, the client has sent two requests on a unary call. Pass the held
+                    // request to the handler, so that the handler sees both and rejects the call.
                     parseHeld(handler);
                     if (request instanceof Unparsed large) {
                         held = large;
@@ -184,8 +188,8 @@ public final class LargePublishes {
                 parseHeld(handler);
                 handler.onHalfClose();
             } catch (RuntimeException e) {
-                // If the call waited for memory, this code runs outside gRPC's handler, so it must report failures
-                // itself.
+                // Close the call explicitly. After a wait for memory, this method runs in a separate task, where gRPC
+                // cannot catch the exception.
                 StatusMapping.close(this, e);
             }
         }

@@ -39,9 +39,9 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     public static final int WINDOW_BYTES = 8 << 20;
 
     /**
-     * The stream stops reading frames when this many bytes of results are unsent. That is a few hundred results, about
-     * as many as a stream has frames in flight. The limit is low because an unsent result takes far more memory than
-     * its encoded size, and a client that never reads would take that memory from other clients.
+     * The stream stops reading frames when this many bytes of results are unsent. This allows a few hundred results,
+     * roughly one per frame in flight. The limit is low to bound the cost of a client that never reads, because a
+     * buffered result takes far more memory than its encoded size.
      */
     public static final int READY_BYTES = 4 << 10;
 
@@ -57,7 +57,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     private final Runnable onEnded;
     private final Inbox<Outcome> outcomes;
 
-    /** Null until the {@code init} request has succeeded. */
+    /** The topic to publish to. Null until the {@code init} request has succeeded. */
     private String topic;
 
     private boolean isInitialised;

@@ -138,7 +138,8 @@ public final class BatchCalls {
                 broker.memory().account(Share.JOURNAL),
                 shares,
                 onEnded));
-        // The node may have lost leadership before the new stream was registered.
+        // Check the leadership again. If this node lost it just before the stream was registered, the leadership
+        // listener has missed this stream.
         endAllUnlessLeading();
         return opened;
     }

@@ -136,7 +136,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
             source.begin(() -> {});
             opened.complete(subscription);
             outbound.onAdmitted(subscription::resume);
-            // Resume once now, because the call may have been granted memory before the callback above was registered.
+            // Resume once now, because the call may have been granted memory before onAdmitted was registered.
             subscription.resume();
             // It is safe to set these handlers after delivery has started, because gRPC invokes them only after this
             // method has returned.

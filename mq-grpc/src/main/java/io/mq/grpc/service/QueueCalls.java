@@ -134,8 +134,8 @@ public final class QueueCalls {
                     .thenComposeAsync(LeasedBatch::open, loop);
             call.setOnCancelHandler(() -> {
                 outbound.end();
-                // Release the leases only if the response is not complete yet. A complete response may have reached the
-                // client, which would then be processing the messages.
+                // The client cancelled, so release the leases, unless the response is already complete. In that case
+                // the client may have received the messages and be processing them.
                 if (!response.isDone() && !leased.cancel(false)) {
                     var unused = leased.thenAcceptAsync(LeasedBatch::release, loop);
                 }

@@ -33,8 +33,8 @@ public final class UnaryResponder {
     /**
      * Sends the response when the call's future completes, unless the caller has cancelled.
      *
-     * <p>The response is written on the caller's event loop. Responses that complete together, such as those of one
-     * group commit, are therefore written together, and the thread that completes the future is not delayed.
+     * <p>The response is written on the caller's event loop, so the thread that completes the future is not delayed.
+     * This also lets the responses of one group commit share a socket write.
      */
     <R, T> void send(
             StreamObserver<T> caller, Supplier<? extends CompletionStage<R>> call, Function<? super R, T> toProto) {
@@ -88,7 +88,8 @@ public final class UnaryResponder {
     }
 
     /**
-     * Sends a response that may be large. If the response must wait for memory, it is discarded and read again later.
+     * Sends a response that may be large. If there is no memory for the response, it is discarded, and {@code reader}
+     * is called again when memory is available.
      */
     <R, T> void sendLarge(
             StreamObserver<T> caller,

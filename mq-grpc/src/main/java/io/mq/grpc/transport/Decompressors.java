@@ -47,8 +47,8 @@ public enum Decompressors implements Decompressor {
     }
 
     /**
-     * Returns a stream that opens the decompressor on the first read. Opening it eagerly would report a corrupt header
-     * inside gRPC's transport, which treats the exception as a server bug.
+     * Returns a stream that opens the decompressor on the first read. Opening the decompressor throws if the header is
+     * corrupt. If this method threw that exception, gRPC's transport would treat the client's error as a server bug.
      */
     @Override
     public InputStream decompress(InputStream compressed) {

@@ -140,8 +140,8 @@ public final class TlsDetection implements ProtocolNegotiator {
             boolean isTls = bytes.getByte(bytes.readerIndex()) == ServerTls.HANDSHAKE;
             ChannelPipeline pipeline = context.pipeline();
             pipeline.replace(this, null, (isTls ? tls : plain).newHandler(http2));
-            // Fire the event from the head of the pipeline. The TLS handler inserts itself ahead of the handler that
-            // was just added, and would otherwise be skipped.
+            // Fire from the head of the pipeline rather than from this context. gRPC inserts Netty's TLS handler before
+            // this position, and that handler must not be skipped.
             pipeline.fireUserEventTriggered(start);
             pipeline.fireChannelRead(bytes);
         }

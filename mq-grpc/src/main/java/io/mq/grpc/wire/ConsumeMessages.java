@@ -80,7 +80,9 @@ public final class ConsumeMessages {
                 : init;
     }
 
-    /** @param shards the number of shards that hold the topics, or 0 if the consumer does not need the number */
+    /**
+     * @param shards the number of shards that hold the consumer's topics; set only in a Join call, and 0 otherwise
+     */
     public static ConsumeResponse ready(String consumerId, Duration heartbeatInterval, int shards) {
         return ConsumeResponse.newBuilder()
                 .setReady(ConsumeReady.newBuilder()

@@ -28,9 +28,9 @@ public final class RawBytes implements Marshaller<InputStream> {
     }
 
     /**
-     * Returns a descriptor for calling the method on another node with unparsed messages. The type is always
-     * bidirectional streaming, because gRPC does not report readiness for single-request calls. The type makes no
-     * difference on the wire.
+     * Returns a descriptor for calling the method on another node with unparsed messages. The method is always declared
+     * as bidirectional streaming, which makes no difference on the wire. Forwarding relies on {@code onReady} events,
+     * and gRPC omits them for single-request methods.
      */
     public static MethodDescriptor<InputStream, InputStream> forwarded(MethodDescriptor<?, ?> method) {
         return method.toBuilder(MARSHALLER, MARSHALLER)
@@ -39,8 +39,9 @@ public final class RawBytes implements Marshaller<InputStream> {
     }
 
     /**
-     * Returns the message as a stream whose {@link InputStream#available} is its full length. A compressed message is
-     * decompressed into memory for this. gRPC enforces the maximum message size during decompression.
+     * Returns the message as a stream whose {@link InputStream#available} is its full length. To find the length of a
+     * compressed message, this method decompresses it into memory. That is safe, because gRPC enforces the maximum
+     * message size during decompression.
      */
     public static InputStream ofKnownLength(InputStream message) throws IOException {
         return message instanceof KnownLength ? message : new Decompressed(message.readAllBytes());

@@ -133,8 +133,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Parses a stored record directly as a {@link Message}. This works because a record and a message both use field
-     * numbers 2, 3 and 6 for their content.
+     * Parses a stored record directly as a {@link Message}. This works because both formats use the same protobuf field
+     * numbers (2, 3 and 6) for key, payload and headers.
      */
     private static Message.Builder content(ByteBuffer record) {
         if (RecordCodec.hasManyHeaders(record)) {
@@ -146,7 +146,8 @@ public final class RecordMessages {
             in.checkLastTagWas(0);
             return content.clearToken();
         } catch (IOException e) {
-            // The record is malformed, or has unknown fields whose numbers clash with fields of {@link Message}.
+            // Fall back to the record decoder. Either the record is malformed, or it has unknown fields whose numbers
+            // mean something else in {@link Message}.
             return decodedContent(record);
         }
     }
@@ -167,8 +168,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Wraps the encoded headers as unknown fields. The fields serialize to the same bytes as a map of headers would,
-     * but a map needs several times as much heap.
+     * Wraps the encoded headers as protobuf unknown fields, to save memory. The client receives the same bytes as from
+     * the {@code headers} map, but building that map would take several times as much heap.
      */
     private static UnknownFieldSet asField(EncodedHeaders headers) {
         UnknownFieldSet.Field.Builder entries = UnknownFieldSet.Field.newBuilder();

@@ -93,8 +93,9 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
     }
 
     /**
-     * Returns whether this node has enough metadata to route the call. For a call that delivers messages, the node must
-     * also know the group, because a newly created group may be a queue group or have a filter.
+     * Returns whether this node has enough metadata to start the call. The node must know the topics. For a call that
+     * delivers messages, it must also know the group, because the group's ack mode determines the route and its filter
+     * selects the messages.
      */
     public boolean isKnownTo(Broker broker) {
         return broker.knowsTopics(topics)

@@ -18,8 +18,8 @@ import java.util.Map;
 public final class RequestElements {
 
     /**
-     * The maximum number of elements in a request. It exceeds 100,000, the highest value of
-     * {@code mq.limits.headers-max}. All other lists have lower limits.
+     * The maximum number of elements in a request. The longest valid list is a message's headers, and
+     * {@code mq.limits.headers-max} allows at most 100,000 of them.
      */
     public static final int MAX = 128 << 10;
 
@@ -42,7 +42,7 @@ public final class RequestElements {
         try {
             new RequestElements(request).count(type);
         } catch (InvalidProtocolBufferException malformed) {
-            // The protobuf parser will fail at the same position and report the error.
+            // Ignore the error here. The request is parsed next, and the parser will report the same error.
         }
         request.reset();
     }

@@ -64,7 +64,8 @@ public final class RequestParsing {
             try {
                 if (method.getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller) {
                     stream = checked((Message) marshaller.getMessagePrototype(), received);
-                    // Protobuf does not report which field has invalid UTF-8, so allow a second pass to find it.
+                    // Mark the start, so that notUtf8() can reread the request if parsing fails. Protobuf's own error
+                    // does not say which field has invalid UTF-8.
                     stream.mark(Integer.MAX_VALUE);
                 }
                 return method.parseRequest(stream);

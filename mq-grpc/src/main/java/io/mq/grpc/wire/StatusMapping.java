@@ -72,7 +72,8 @@ public final class StatusMapping {
     }
 
     /**
-     * Returns whether a retry may succeed. After a sequence gap, it may succeed once the earlier batches are stored.
+     * Returns whether a retry may succeed. A sequence gap is retryable, because the batch will be accepted once the
+     * producer's earlier batches are stored.
      */
     private static boolean isRetryable(Reason reason) {
         return switch (reason.kind()) {
@@ -165,7 +166,8 @@ public final class StatusMapping {
             case ABORTED -> Code.ABORTED;
             case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
             case UNAVAILABLE -> Code.UNAVAILABLE;
-            // DEADLINE_EXCEEDED has the same meaning for a caller: the request may or may not have taken effect.
+            // gRPC has no code for an unknown outcome. DEADLINE_EXCEEDED is the closest, because it also means that the
+            // request may or may not have taken effect.
             case OUTCOME_UNKNOWN -> Code.DEADLINE_EXCEEDED;
             case DATA_LOSS -> Code.DATA_LOSS;
             case UNAUTHENTICATED -> Code.UNAUTHENTICATED;

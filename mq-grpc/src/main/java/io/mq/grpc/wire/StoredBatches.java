@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Streams a protobuf message that consists of stored batches and a few other fields. The stored bytes are already the
- * encoding of field 1, {@code repeated RecordBatch batches}, so they are copied to the socket buffers unchanged.
+ * Streams a protobuf message that consists of stored batches and a few other fields. Batches are stored on disk in the
+ * wire format of {@code repeated RecordBatch batches = 1}, so they are copied to the socket without re-encoding.
  */
 public final class StoredBatches extends InputStream implements KnownLength, Drainable {
 
@@ -41,7 +41,7 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
         return new StoredBatches(new byte[0], batches, encode(behind));
     }
 
-    /** Returns an outer message whose only field, {@code number}, holds the batches followed by the given fields. */
+    /** Like {@code message}, but nests the result in an outer protobuf message, as the field with the given number. */
     static StoredBatches field(int number, ByteBuffer batches, Fields behind) {
         byte[] rest = encode(behind);
         byte[] before = encode(out -> {

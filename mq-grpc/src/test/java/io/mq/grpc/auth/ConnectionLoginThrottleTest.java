@@ -22,7 +22,7 @@ class ConnectionLoginThrottleTest {
     }
 
     @Test
-    void guesserIsNotReadAndThenClosed() {
+    void connectionWithManyFailedLoginsIsPausedThenClosed() {
         guess();
         assertThat(socket.config().isAutoRead()).isFalse();
         assertThat(socket.isOpen()).isTrue();
@@ -32,14 +32,14 @@ class ConnectionLoginThrottleTest {
     }
 
     @Test
-    void programWithOneWrongPasswordIsReadOn() {
+    void repeatingOneWrongPasswordIsNotThrottled() {
         IntStream.range(0, 1_000).forEach(i -> watch.refused("outdated"));
 
         assertThat(socket.config().isAutoRead()).isTrue();
     }
 
     @Test
-    void connectionOnWhichSomebodyIsServedIsReadOn() {
+    void connectionWithSuccessfulLoginIsNotThrottled() {
         guess();
         watch.served();
         guess();

@@ -23,7 +23,7 @@ class DelayedRejectionsTest {
     }
 
     @Test
-    void whoHasMistypedIsToldAtOnce() {
+    void rejectionWithoutRetryAfterIsNotDelayed() {
         refuse(BrokerException.of(Reason.UNAUTHENTICATED, "wrong"));
 
         assertThat(ended).isOne();

@@ -48,14 +48,14 @@ class OwnedPartitionsTest {
     }
 
     @Test
-    void deadlineIsCancelledWhenTheConsumerIsThrough() {
+    void releaseCancelsDeadline() {
         owned.revoked(KEY, released::incrementAndGet, deadline);
         release(GENERATION);
         assertThat(deadline).isCancelled();
     }
 
     @Test
-    void deadlinesAreCancelledWhenTheConsumerIsGone() {
+    void deadlinesAreCancelledWhenConsumerLeaves() {
         owned.assigned(new OwnedPartitions.OwnedKey("t", 4), GENERATION, 0);
         owned.revoked(KEY, released::incrementAndGet, deadline);
         owned.end();

@@ -16,7 +16,7 @@ class FrameSizeTest {
     }
 
     @Test
-    void piecesGrowForAConsumerThatKeepsUp() {
+    void frameSizeGrowsForFastConsumer() {
         FrameSize size = new FrameSize(() -> isMemoryShort);
         assertThat(size.next()).isEqualTo(FrameSize.MIN);
         size.sent(FrameSize.MIN, true);
@@ -25,7 +25,7 @@ class FrameSizeTest {
     }
 
     @Test
-    void smallPiecesThatAreAllThereIsLeaveTheSizeAsItIs() {
+    void smallResponsesDoNotGrowFrameSize() {
         FrameSize size = new FrameSize(() -> isMemoryShort);
         for (int i = 0; i < 10; i++) {
             size.next();
@@ -35,7 +35,7 @@ class FrameSizeTest {
     }
 
     @Test
-    void piecesAreSmallWhileMemoryIsShort() {
+    void frameSizeIsMinimalWhileMemoryIsLow() {
         FrameSize size = new FrameSize(() -> isMemoryShort);
         grow(size);
 

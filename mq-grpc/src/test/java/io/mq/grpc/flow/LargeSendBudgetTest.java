@@ -47,19 +47,19 @@ class LargeSendBudgetTest {
 
         assertThat(first.enter(60)).isFalse();
         assertThat(second.enter(10))
-                .as("one that would fit, behind one that does not")
+                .as("a small message queued behind a large message")
                 .isFalse();
         assertThat(first.isWaiting()).isTrue();
 
         holder.leave();
         assertThat(events).containsExactly("first admitted", "second admitted");
         assertThat(first.isWaiting()).isFalse();
-        assertThat(first.enter(60)).as("the room that it waited for").isTrue();
+        assertThat(first.enter(60)).as("the granted reservation").isTrue();
         assertThat(reservation("third").enter(31)).isFalse();
     }
 
     @Test
-    void connectionsTakeTurns() {
+    void connectionsAreServedRoundRobin() {
         LargeSendBudget.SendReservation holder = sending("holder", MAX);
         LargeSendBudget.Connection busy = budget.connection();
         for (int i = 0; i < 3; i++) {
@@ -72,7 +72,7 @@ class LargeSendBudgetTest {
     }
 
     @Test
-    void connectionThatHasStalledComesLastForAWhile() {
+    void stalledConnectionIsDemotedTemporarily() {
         LargeSendBudget.Connection stalled = budget.connection();
         LargeSendBudget.SendReservation stuck = reservation(stalled, "stuck");
         assertThat(stuck.enter(MAX)).isTrue();
@@ -108,7 +108,7 @@ class LargeSendBudgetTest {
     }
 
     @Test
-    void callThatNeedsMoreThanItWaitedForWaitsAgain() {
+    void callWaitsAgainIfMessageExceedsItsReservation() {
         LargeSendBudget.SendReservation holder = sending("holder", 60);
         LargeSendBudget.SendReservation other = reservation("other");
         assertThat(other.enter(50)).isFalse();
@@ -137,7 +137,7 @@ class LargeSendBudgetTest {
     }
 
     @Test
-    void callWhoseSocketTakesNothingIsEndedWhileOthersWait() {
+    void stalledCallIsEndedOnlyWhileOthersWait() {
         LargeSendBudget.SendReservation stuck = sending("stuck", 50);
         LargeSendBudget.SendReservation slow = sending("slow", 50);
         pass(LargeSendBudget.STUCK_MAX);
@@ -167,7 +167,7 @@ class LargeSendBudgetTest {
     }
 
     @Test
-    void manyThatWaitDoSoForLess() {
+    void stallTimeoutShrinksWhenManyCallsWait() {
         sending("holder", MAX);
         for (int i = 0; i < 10; i++) {
             assertThat(reservation("waiting").enter(MAX)).isFalse();

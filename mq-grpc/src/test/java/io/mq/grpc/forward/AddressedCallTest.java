@@ -50,12 +50,11 @@ class AddressedCallTest {
     }
 
     /**
-     * Authentication delays the installation of a call's listener, and gRPC frees each message right after delivering
-     * it. A request that arrived before the listener was installed would therefore be lost, and the call could never
-     * complete.
+     * With asynchronous authentication, the call's listener is installed late. gRPC frees each message right after
+     * delivering it, so a request that arrived earlier would be lost, and the call would hang.
      */
     @Test
-    void firstRequestIsAskedForOnceSomebodyListens() {
+    void firstMessageIsRequestedOnlyAfterListenerIsInstalled() {
         Queue<Runnable> loop = new ArrayDeque<>();
         AskedCall caller = new AskedCall();
         new AddressedCall(null, caller, new Metadata(), null, null, loop::add).begin();

@@ -46,7 +46,7 @@ class ForwardedMessagesTest {
     private final Direction direction = new Direction();
 
     @Test
-    void nextMessageIsAskedForWhenTheReceiverHasTakenTheLast() {
+    void nextMessageIsRequestedOnlyWhenReceiverIsReady() {
         direction.flow();
         direction.flow();
         assertThat(direction.asked).hasValue(1);
@@ -61,7 +61,7 @@ class ForwardedMessagesTest {
     }
 
     @Test
-    void whatOthersHoldStopsTheNextMessageUntilTheyAreDone() {
+    void readingPausesUntilOtherCallsReleaseMemory() {
         Direction slow = new Direction();
         slow.flow();
         slow.isReady.set(false);
@@ -75,9 +75,9 @@ class ForwardedMessagesTest {
     }
 
     @Test
-    void whatIsTooMuchInAllIsNotHandedOver() {
+    void messageIsNotForwardedWhenBudgetIsExhausted() {
         direction.isReady.set(false);
-        assertThat(direction.handOver(MESSAGE, 300)).as("a message by itself").isTrue();
+        assertThat(direction.handOver(MESSAGE, 300)).as("the only message").isTrue();
 
         assertThat(direction.handOver(MESSAGE, 1)).isFalse();
         assertThat(direction.sent).hasValue(1);
@@ -87,7 +87,7 @@ class ForwardedMessagesTest {
     }
 
     @Test
-    void nothingMoreIsAskedForAfterTheEnd() {
+    void noMessageIsRequestedAfterStop() {
         direction.stop();
         direction.flow();
         assertThat(direction.asked).hasValue(0);

@@ -15,14 +15,14 @@ class InFlightFrameLimitTest {
     }
 
     @Test
-    void streamAloneHasAllThatOneMayHave() {
+    void singleStreamGetsMaximumLimit() {
         assertThat(shares.each()).isEqualTo(InFlightFrameLimit.MAX);
         begin(1);
         assertThat(shares.each()).isEqualTo(InFlightFrameLimit.MAX);
     }
 
     @Test
-    void manyStreamsShare() {
+    void limitIsDividedAmongBusyStreams() {
         begin(8);
         assertThat(shares.each()).isEqualTo(128);
         begin(10_000);
@@ -30,7 +30,7 @@ class InFlightFrameLimitTest {
     }
 
     @Test
-    void streamThatIsThroughLeavesItsShareToTheOthers() {
+    void limitRisesWhenStreamsBecomeIdle() {
         begin(8);
         shares.ended();
         shares.ended();

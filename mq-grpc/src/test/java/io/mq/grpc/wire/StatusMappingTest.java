@@ -73,7 +73,7 @@ class StatusMappingTest {
 
     @ParameterizedTest
     @EnumSource(Reason.class)
-    void everyReasonHasTheCodeOfTheApisTable(Reason reason) {
+    void everyReasonMapsToDocumentedStatusCode(Reason reason) {
         assertThat(TABLE).as("the table of this test").containsKey(reason);
         StatusRuntimeException status = StatusMapping.toException(
                 BrokerException.of(reason, "what, and what next", Map.of("topic", "orders", "end", "7")));
@@ -88,7 +88,7 @@ class StatusMappingTest {
     }
 
     @Test
-    void adviceToWaitBecomesRetryInfo() {
+    void retryAfterBecomesRetryInfo() {
         assertThatEnd(StatusMapping.toException(
                         BrokerException.of(Reason.BROKER_BUSY, "wait").retryAfter(Duration.ofMillis(1500))))
                 .saysWhenToRetry();
@@ -102,7 +102,7 @@ class StatusMappingTest {
     }
 
     @Test
-    void reasonIsFoundInsideWhatFuturesWrapAroundIt() {
+    void completionExceptionIsUnwrapped() {
         CompletableFuture<String> failed =
                 CompletableFuture.failedFuture(BrokerException.of(Reason.TOPIC_NOT_FOUND, "gone"));
         Throwable wrapped = failed.thenApply(String::length)
@@ -114,7 +114,7 @@ class StatusMappingTest {
     }
 
     @Test
-    void whatNobodyExpectedIsInternalAndIsLogged() {
+    void unexpectedExceptionMapsToInternalAndIsLogged() {
         try (LogRecorder log = LogRecorder.ofWarnings()) {
             assertThatEnd(StatusMapping.toException(new IllegalStateException("a defect")))
                     .hasCode(Code.INTERNAL)
@@ -126,7 +126,7 @@ class StatusMappingTest {
     }
 
     @Test
-    void statusStaysTheStatusThatItIs() {
+    void statusExceptionIsReturnedUnchanged() {
         StatusRuntimeException status =
                 Status.DATA_LOSS.withDescription("as it is").asRuntimeException();
 

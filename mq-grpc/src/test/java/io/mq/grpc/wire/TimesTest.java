@@ -32,7 +32,7 @@ class TimesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -1, 999, -999, 1_767_225_600_123L, -62_135_596_800_000L, 253_402_300_799_999L})
-    void millisecondsBecomeTheSameTime(long epochMillis) {
+    void convertsEpochMillisToTimestamp(long epochMillis) {
         Timestamp time = Times.toProto(epochMillis);
 
         assertThat(Timestamps.isValid(time)).isTrue();
@@ -41,7 +41,7 @@ class TimesTest {
     }
 
     @Test
-    void boundsThemselvesAreTimes() {
+    void acceptsMinimumAndMaximumTimestamps() {
         assertThat(Times.instant("f", Timestamps.MIN_VALUE)).isEqualTo(Instant.parse("0001-01-01T00:00:00Z"));
         assertThat(Times.instant("f", Timestamps.MAX_VALUE)).isEqualTo(Instant.parse("9999-12-31T23:59:59.999999999Z"));
     }
@@ -55,20 +55,20 @@ class TimesTest {
         "9223372036854775807, 0",
         "-9223372036854775808, 0"
     })
-    void whatIsBeyondTheBoundsIsNoTime(long seconds, int nanos) {
+    void rejectsOutOfRangeTimestamps(long seconds, int nanos) {
         assertThat(Timestamps.isValid(timestamp(seconds, nanos))).isFalse();
         assertRefused("start.time", () -> Times.instant("start.time", timestamp(seconds, nanos)));
     }
 
     @Test
-    void timeSpanIsTakenToTheNanosecond() {
+    void durationKeepsNanosecondPrecision() {
         assertThat(Times.duration("f", span(90, 1))).isEqualTo(Duration.ofSeconds(90, 1));
         assertThat(Times.duration("f", span(0, 0))).isEqualTo(Duration.ZERO);
         assertThat(Times.toProto(Duration.ofMillis(1500))).isEqualTo(Durations.fromMillis(1500));
     }
 
     @Test
-    void longestTimeSpanHasMillisecondsThatAreCountedWithoutOverflow() {
+    void maximumDurationConvertsToMillisWithoutOverflow() {
         Duration longest = Times.duration("f", span(315_576_000_000L, 999_999_999));
 
         assertThat(longest.toMillis()).isEqualTo(315_576_000_000_999L);
@@ -76,7 +76,7 @@ class TimesTest {
 
     @ParameterizedTest
     @CsvSource({"-1, 0", "0, -1", "315576000001, 0", "0, 1000000000", "9223372036854775807, 999999999"})
-    void negativeAndEndlessTimeSpansAreRefused(long seconds, int nanos) {
+    void rejectsNegativeAndOutOfRangeDurations(long seconds, int nanos) {
         assertRefused("config.retention", () -> Times.duration("config.retention", span(seconds, nanos)));
     }
 

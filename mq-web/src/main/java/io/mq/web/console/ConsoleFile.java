@@ -23,8 +23,8 @@ final class ConsoleFile {
             "svg", "image/svg+xml");
 
     /**
-     * Matches an Accept-Encoding header that allows gzip. A weight of zero means that the encoding is not acceptable.
-     * Source: RFC 9110, 12.5.3.
+     * Matches an Accept-Encoding header that allows gzip. Does not match {@code gzip;q=0}, which forbids it. Source:
+     * RFC 9110, 12.5.3.
      */
     private static final Pattern TAKES_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0[.0]*\\s*(,|$))");
 
@@ -32,7 +32,7 @@ final class ConsoleFile {
     private final byte[] plain;
     private final byte[] compressed;
 
-    /** The ETag. It is derived from the content, so that all nodes of a version agree on it. */
+    /** The ETag. It is a hash of the content, so all nodes that run the same version send the same ETag. */
     private final String tag;
 
     ConsoleFile(String path, byte[] content) throws IOException {

@@ -21,8 +21,8 @@ public class ConsolePage extends HttpServlet {
     static final String FOLDER = "/console";
 
     /**
-     * The console's files by path. The map is unchanged after {@link #init}, so a request path never reaches the file
-     * system.
+     * The console's files by path, loaded once by {@link #init}. Requests only look up this map, which rules out path
+     * traversal.
      */
     private final Map<String, ConsoleFile> files = new HashMap<>();
 
@@ -57,8 +57,8 @@ public class ConsolePage extends HttpServlet {
     }
 
     /**
-     * Returns the index page. Adds a base URL if a proxy serves the page under a path prefix, because relative links
-     * would break at a URL without a trailing slash, such as {@code /mq}.
+     * Returns the index page. If a proxy serves the console under a path prefix, adds a {@code base} element with that
+     * prefix. Otherwise a browser at {@code /mq} would resolve relative links against {@code /}, not {@code /mq/}.
      */
     private ConsoleFile index(HttpServletRequest request) throws IOException {
         String prefix = OriginAttribute.get(request).prefix();
@@ -76,7 +76,8 @@ public class ConsolePage extends HttpServlet {
             response.setHeader(SecurityHeaders.POLICY, policy);
             (path.equals(INDEX) ? index(request) : files.get(path)).send(request, response);
         } else if (path.equals(FOLDER) || path.equals(FOLDER + "/")) {
-            // Users often try this path. The redirect is relative, because a proxy may have added a prefix.
+            // Users often try /console, so redirect them to the index page at the root. The URL is relative, because a
+            // proxy may have added a path prefix.
             response.setStatus(HttpServletResponse.SC_FOUND);
             response.setHeader("Location", path.equals(FOLDER) ? "./" : "../");
         } else {

@@ -18,8 +18,8 @@ public final class SecurityHeaders {
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
 
     /**
-     * The Content Security Policy for the console's files. It requires Trusted Types but allows no Trusted Types
-     * policy, so the browser never turns a string into markup or script.
+     * The Content Security Policy for the console's files. Its last two directives make the browser reject all strings
+     * passed to {@code innerHTML} and similar APIs, which prevents script injection.
      */
     private static final String OWN_FILES = NOTHING
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
@@ -29,7 +29,10 @@ public final class SecurityHeaders {
 
     private SecurityHeaders() {}
 
-    /** Forbids scripts and framing, whatever the content. The caller must continue with the returned response. */
+    /**
+     * Sets default headers that forbid scripts and framing. The caller must use the returned response, which may wrap
+     * the given one.
+     */
     public static HttpServletResponse applyTo(HttpServletRequest request, HttpServletResponse response) {
         response.setHeader(POLICY, NOTHING);
         response.setHeader("X-Content-Type-Options", "nosniff");
@@ -38,8 +41,8 @@ public final class SecurityHeaders {
     }
 
     /**
-     * Returns the Content Security Policy for a page. Browsers accept only inline import maps, so the policy allows the
-     * page's import map by its hash.
+     * Returns the Content Security Policy for a page. The policy forbids inline scripts, but an import map has to be
+     * inline. The page's import map is therefore allowed by its hash.
      */
     static String policyOf(String page) {
         String map =

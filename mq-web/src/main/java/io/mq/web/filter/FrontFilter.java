@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Runs before all resources and pages. Authenticates the caller, and rejects requests that the container would
- * mishandle. For such requests, the container would return 200 without doing anything, or decode the wrong characters.
+ * Runs before all resources and pages. Authenticates the caller, and rejects requests that the servlet container would
+ * mishandle. For example, the container might return 200 for an unsupported method, or silently replace invalid
+ * characters in a URL.
  */
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class FrontFilter extends HttpFilter {
@@ -43,7 +44,7 @@ public class FrontFilter extends HttpFilter {
     /** Used by the container, which injects the fields. */
     public FrontFilter() {}
 
-    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
+    @SuppressWarnings("UnnecessaryAssignment") // Tests have no container to inject the field.
     public FrontFilter(HttpAuthenticator authenticator) {
         this.authenticator = authenticator;
     }
@@ -67,7 +68,7 @@ public class FrontFilter extends HttpFilter {
         }
         String method = request.getMethod();
         if (method.equals("CONNECT")) {
-            // Reading the body of a CONNECT request would block forever.
+            // Reject CONNECT here. Its body never ends, so any code that read the body would block forever.
             answer(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
         } else if (READING.contains(method) || RESOURCES.contains(request.getServletPath())) {
             pass(readable, response, chain);
@@ -141,7 +142,7 @@ public class FrontFilter extends HttpFilter {
                     return;
                 }
             } catch (IllegalArgumentException e) {
-                // A malformed type is rejected below, like a wildcard.
+                // Fall through: a malformed media type gets the same error as a wildcard type.
             }
             throw Field.invalid(
                     "Content-Type", "must be a media type such as application/json, found " + Field.shown(contentType));

@@ -45,7 +45,10 @@ public class HttpAuthenticator {
 
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
-    /** The number of requests that may block on a password check. It must be below the number of worker threads. */
+    /**
+     * The maximum number of requests that may block on a password check. It must be below the number of worker threads,
+     * so that logins cannot occupy all of them.
+     */
     private static final int WAITING_MAX = 8;
 
     private static final long TIMEOUT_SECONDS = 10;
@@ -60,7 +63,7 @@ public class HttpAuthenticator {
     /** Used by the container, which injects the fields. */
     public HttpAuthenticator() {}
 
-    @SuppressWarnings("UnnecessaryAssignment") // Tests run without a container.
+    @SuppressWarnings("UnnecessaryAssignment") // Tests have no container to inject the field.
     public HttpAuthenticator(Sessions sessions) {
         this.sessions = sessions;
     }
@@ -122,12 +125,13 @@ public class HttpAuthenticator {
     }
 
     /**
-     * Prevents cross-site request forgery: any site can make a browser send a request with the user's credentials and
-     * from the user's machine.
+     * Rejects cross-site requests, to prevent cross-site request forgery. Without this check, any web site could make a
+     * user's browser call this API, with the user's credentials and from inside the user's network.
      */
     private static void requireSameOrigin(HttpServletRequest request) {
-        // Skip the check for a forwarded request, because the forwarding node has checked the origin against its own
-        // host name. Another site cannot make a browser send the header that marks a request as forwarded.
+        // Skip the check for a request that another node has forwarded. Its Origin names that node, which has already
+        // checked it. A malicious site cannot exploit this exception, because browsers do not let it set the
+        // Mq-Forwarded-By header.
         boolean isForwarded = request.getHeader(HttpForwarder.FORWARDED_BY) != null;
         if (isForwarded || !isFromOtherSite(request)) {
             return;
@@ -138,8 +142,8 @@ public class HttpAuthenticator {
     }
 
     /**
-     * Checks both Sec-Fetch-Site and Origin. Browsers send Sec-Fetch-Site only over TLS or on loopback, but send Origin
-     * with every modifying request.
+     * Returns whether a browser sent the request from another site's page. Two headers are checked, because neither is
+     * always present. Browsers send Sec-Fetch-Site only over TLS or on loopback, and may omit Origin on GET and HEAD.
      */
     private static boolean isFromOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
@@ -161,7 +165,7 @@ public class HttpAuthenticator {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        // A proxy may rewrite Host, and then reports the original host in a forwarding header.
+        // Also compare with the forwarded host, because a proxy may have rewritten the Host header.
         return authority != null
                 && Stream.of(
                                 request.getHeader("Host"),
@@ -184,8 +188,8 @@ public class HttpAuthenticator {
     }
 
     /**
-     * The application server's health report has details about the node. Callers who may not describe the cluster get
-     * only UP or DOWN.
+     * Returns whether the response must be reduced to UP or DOWN. Payara's {@code /health} report has details about the
+     * node, so the full report requires permission to describe the cluster.
      */
     static boolean seesOnlyStatus(HttpServletRequest request) {
         return isServersHealth(request) && !of(request).seesCluster();

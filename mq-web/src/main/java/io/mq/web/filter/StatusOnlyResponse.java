@@ -44,7 +44,7 @@ final class StatusOnlyResponse extends HttpServletResponseWrapper {
 
     @Override
     public void flushBuffer() {
-        // Nothing may be sent before the final status is known.
+        // Do not flush. That would commit the response before its final status is known.
     }
 
     /** Sends the status. Must be called after the original response is complete. */

@@ -17,12 +17,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
-    /** The memory for the buffers of the connection to the leader, and for the open request on this node. */
+    /**
+     * The estimated memory for relaying one response. It covers the buffers of the connection to the leader, and the
+     * state of the client's request.
+     */
     static final int HELD_BYTES = 128 << 10;
 
     /**
-     * The timeout for the next piece of the body. It exceeds the time that an export on the leader may wait for a page
-     * of messages.
+     * The timeout for the next piece of the body. It must exceed the longest legitimate pause, which occurs when an
+     * export on the leader waits for its next page of messages.
      */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(70);
 
@@ -57,7 +60,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
     @Override
     public void close() {
-        // Cancelling after the end of the body would close a reusable connection.
+        // Cancel only if the body is incomplete. Cancelling closes the connection, which could otherwise be reused.
         if (!piece().isDone() || piece().isCompletedExceptionally()) {
             subscription.cancel();
         }

@@ -49,14 +49,17 @@ public final class HttpForwarder {
     static final int REQUESTS_MAX = 256;
 
     /**
-     * The timeout for the leader's response. It exceeds the longest time that a request can wait there, first for a
-     * message and then for memory.
+     * The timeout for the leader's response. It must exceed the longest legitimate wait on the leader: a full long
+     * poll, followed by a wait for response memory.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
-    /** Hop-by-hop headers, and headers that the HTTP client sets itself. Source: RFC 9110, 7.6.1. */
+    /**
+     * The headers that are not forwarded: hop-by-hop headers (RFC 9110, 7.6.1), and headers that the HTTP client sets
+     * itself.
+     */
     private static final Set<String> HOP_BY_HOP_HEADERS = Set.of(
             "connection",
             "keep-alive",
@@ -72,8 +75,8 @@ public final class HttpForwarder {
             "expect");
 
     /**
-     * Proxy headers, which this node has already evaluated and does not forward. If they were forwarded, a leader that
-     * trusts this node as a proxy would accept values that a client has forged.
+     * Matches the headers that reverse proxies set. They are not forwarded, because a client can forge them, and the
+     * leader would believe the forged values if it lists this node as a trusted proxy.
      */
     private static final Pattern PROXY_HEADERS = Pattern.compile("(?i)forwarded|x-forwarded-.*");
 
@@ -177,7 +180,7 @@ public final class HttpForwarder {
             throw e;
         }
         open.put(sent, destination);
-        // The leader may have changed before this request was registered.
+        // Check the leader again. If it changed just before the put() above, the change listener missed this request.
         cancelRequestsToFormerLeaders();
         // Continue on the executor. Otherwise this code would run in the common pool, where the JDK completes the
         // future, or on the cluster thread that cancels the future after a leader change.
@@ -203,8 +206,9 @@ public final class HttpForwarder {
     }
 
     /**
-     * Connects by IP address. Given a host name, the HTTP client would request that name's certificate (SNI) instead of
-     * the node certificate. The DNS lookup may block, so it runs on the executor.
+     * Sends the request over TLS, addressing the leader by IP address. With a host name, the HTTP client would send
+     * that name in SNI, and the leader would present the certificate for that name instead of its node certificate. The
+     * DNS lookup may block, so it runs on the executor.
      */
     private CompletableFuture<HttpResponse<BodySource>> sendEncrypted(Request request, NodeAddresses leader) {
         CompletableFuture<HttpResponse<BodySource>> answer = new CompletableFuture<>();

@@ -27,7 +27,8 @@ public class HttpForwarderBean {
 
     @PostConstruct
     void start() {
-        // A thread may block on DNS. The limit on forwarded requests also bounds the number of threads.
+        // Use a growing pool, because a thread may block on DNS. The limit on forwarded requests bounds the pool's
+        // size.
         executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "mq-web-leader");
             thread.setDaemon(true);
@@ -42,7 +43,9 @@ public class HttpForwarderBean {
                 executor);
     }
 
-    /** The timeout is short, so that a client can soon retry on another node. */
+    /**
+     * Returns the timeout for connecting to a leader. It is short, so that the client can soon retry on another node.
+     */
     public Duration connectTimeout() {
         return Duration.ofSeconds(2);
     }

@@ -28,8 +28,8 @@ public final class LeaderWait {
     private final Duration timeout;
 
     /**
-     * The waiting requests. The capacity is the number of requests that can be forwarded at once after the election.
-     * Further requests do not wait.
+     * The waiting requests. The capacity equals the limit on concurrent forwarded requests, because all waiters are
+     * forwarded together after the election. If the queue is full, a request proceeds without waiting.
      */
     private final Queue<Waiter> waiters = new LinkedBlockingQueue<>(HttpForwarder.REQUESTS_MAX);
 
@@ -47,8 +47,8 @@ public final class LeaderWait {
     }
 
     /**
-     * Completes, on any thread, when the request can be routed or the timeout has passed. The future never fails:
-     * {@link HttpForwarder} rejects a request that still has no leader.
+     * Returns a future that completes, on any thread, when the request can be routed or the timeout has passed. The
+     * future completes normally even on a timeout. {@link HttpForwarder} then rejects the request for lack of a leader.
      */
     public CompletableFuture<Void> await(HttpRequestPacket request) {
         if (hasAllLeaders || request.containsHeader(HttpForwarder.FORWARDED_BY)) {
@@ -75,7 +75,7 @@ public final class LeaderWait {
     }
 
     private void leadershipChanged() {
-        // Several shards can report leader changes concurrently, and an older result must not overwrite a newer one.
+        // Synchronize, so that a stale value cannot overwrite a newer one when several shards change leaders at once.
         synchronized (this) {
             hasAllLeaders = leaderships.stream().allMatch(LeaderWait::hasLeader);
         }

@@ -6,7 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 
-/** Maps request paths to operations. Routing happens before JAX-RS has matched a resource. */
+/**
+ * Maps request paths to the operations that the router uses to choose a node. This class matches the paths itself,
+ * because routing happens before JAX-RS has selected a resource method.
+ */
 final class RestOperations {
 
     /** Each path template also matches its sub-paths, and the first match wins. */
@@ -15,7 +18,7 @@ final class RestOperations {
             route("topics/{topic}/partitions", Operation.MESSAGES),
             route("topics/{topic}/tail", Operation.MESSAGES),
             route("topics/{topic}/scheduled", Operation.MESSAGES),
-            // The response to an explain request mentions the group's members, which only the group coordinator knows.
+            // Route explain requests to the group coordinator, because only it knows the group's members.
             groupRoute("topics/{topic}/groups/{group}/explain"),
             route("topics/{topic}/groups", Operation.MESSAGES),
             groupRoute("groups/{group}"),
@@ -80,7 +83,7 @@ final class RestOperations {
         try {
             return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            // The request is rejected later, because no valid name has a bare percent sign.
+            // Leave a malformed segment undecoded. It cannot be a valid name, so the request will be rejected later.
             return segment;
         }
     }

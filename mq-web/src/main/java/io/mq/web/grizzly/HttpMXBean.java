@@ -1,6 +1,9 @@
 package io.mq.web.grizzly;
 
-/** Lets the launcher notify the application of a shutdown. The two share only the JDK's classes, so they use JMX. */
+/**
+ * Lets the launcher notify the application of a shutdown. JMX is used because the launcher and the application have
+ * separate class loaders and share only the JDK's classes.
+ */
 public interface HttpMXBean {
 
     /** Called before the application stops. New requests are then rejected, and requests in progress continue. */

@@ -7,9 +7,9 @@ import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
 
 /**
- * Marks a request as complete if it has an Upgrade header and no body. Apache HttpClient sends this header with every
- * GET. Grizzly treats the rest of the connection as the body even if the upgrade is ignored, so reading the body would
- * block.
+ * Marks a request as complete if it has an Upgrade header and no body. Without this probe, reading the body would
+ * block, because Grizzly treats the rest of the connection as the body even when it ignores the upgrade. Such requests
+ * are common: Apache HttpClient sends an Upgrade header with every GET.
  */
 public final class IgnoredUpgradeProbe extends HttpServerProbe.Adapter {
 

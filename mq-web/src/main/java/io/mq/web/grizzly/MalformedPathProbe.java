@@ -9,8 +9,8 @@ import org.glassfish.grizzly.http.util.RequestURIRef;
 
 /**
  * Escapes paths that contain an invalid percent-encoding (such as {@code /t%ZZ}), a zero byte or a backslash. Grizzly
- * would otherwise handle them itself, with status 200 or without an explanation. Once escaped, they reach the
- * resources, which reject the invalid name.
+ * would otherwise answer such a request itself, with status 200 or an unexplained error. The escaped path reaches mq's
+ * resources, which reject it with a helpful message.
  */
 public final class MalformedPathProbe extends HttpServerProbe.Adapter {
 

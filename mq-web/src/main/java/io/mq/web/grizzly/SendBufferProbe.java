@@ -13,8 +13,8 @@ import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.nio.NIOConnection;
 
 /**
- * Shrinks the send buffer of event streams, so that a client that stops reading is detected. The kernel's default
- * buffer would hold hours of events.
+ * Shrinks the socket send buffer for server-sent event streams. The server notices that a client has stopped reading
+ * only when this buffer is full, and the kernel's default buffer would take hours to fill.
  */
 public final class SendBufferProbe extends HttpServerProbe.Adapter {
     private static final Logger LOG = System.getLogger(SendBufferProbe.class.getName());

@@ -52,9 +52,10 @@ public final class TlsFilter extends SSLBaseFilter {
         for (Filter filter : (FilterChain) transport.getProcessor()) {
             chain.add(filter);
         }
-        // The filter at index 0 reads from the socket.
+        // Insert the TLS filter directly after the transport filter at index 0, which reads from the socket.
         chain.add(1, new TlsFilter(tls, tls.context()));
-        // HTTP/2 is not negotiated, because Payara's implementation loses requests when a browser sends many at once.
+        // The new chain deliberately does not offer HTTP/2 over TLS (ALPN). Payara's HTTP/2 implementation loses
+        // requests when a browser sends many at once.
         transport.setProcessor(chain.build());
     }
 

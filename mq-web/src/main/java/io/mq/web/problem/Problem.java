@@ -41,7 +41,7 @@ public record Problem(
 
     private static final int UNAUTHORIZED = 401;
 
-    /** Makes browsers prompt for a password. */
+    /** The WWW-Authenticate challenge of a 401 response. It makes browsers prompt for a password. */
     private static final String SIGN_IN = "Basic realm=\"mq\", charset=\"UTF-8\"";
 
     private static final Jsonb JSON = JsonbBuilder.create();

@@ -64,7 +64,9 @@ public final class ProblemMappers {
                     : problem.header(HttpHeaders.ALLOW, allowed).build();
         }
 
-        /** Replaces the default message of JAX-RS, which contains only the status. */
+        /**
+         * Creates the error body. JAX-RS's default message only repeats the status, so a more helpful text replaces it.
+         */
         private Problem problem(int status, String message) {
             return message.startsWith("HTTP " + status)
                     ? Problem.ofHttp(
@@ -100,12 +102,12 @@ public final class ProblemMappers {
         return response.build();
     }
 
-    /** Retry-After allows only whole seconds. */
+    /** Formats a delay for the Retry-After header, which allows only whole seconds. The result is at least 1. */
     public static String seconds(Duration delay) {
         return Long.toString(Math.max(1, delay.toSeconds()));
     }
 
-    /** Searches the causes, because a JSON parser or a future may have wrapped the exception. */
+    /** Finds the broker error in the chain of causes. A JSON parser or a future may have wrapped it. */
     private static Optional<BrokerException> refusalIn(Throwable e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof BrokerException refusal) {

@@ -37,8 +37,8 @@ public final class AccessJson {
     private AccessJson() {}
 
     /**
-     * Describes one element of a list of operations. This type exists because {@link Schema} can refer to an element's
-     * schema only by class.
+     * The OpenAPI schema of an operation name. This empty type exists because {@link Schema} needs a class to describe
+     * the elements of a list.
      */
     @Schema(
             name = "Operation",
@@ -80,8 +80,8 @@ public final class AccessJson {
     }
 
     /**
-     * The operations allowed on the cluster, and on the requested topic and group. If the request names no topic, lists
-     * the operations allowed on at least one topic. The same applies to groups.
+     * The operations that the caller may perform on the cluster, on a topic and on a group. If the request names no
+     * topic, {@code topic} lists the operations allowed on at least one topic. {@code group} works the same way.
      */
     @Schema(requiredProperties = {"cluster", "topic", "group"})
     public record Rights(
@@ -150,7 +150,7 @@ public final class AccessJson {
         }
     }
 
-    /** Exactly one of the arguments must be non-null. */
+    /** Returns the subject for a user or a role. Exactly one of the arguments must be non-null. */
     public static Subject subject(String user, String role) {
         if ((user == null) == (role == null)) {
             throw Field.invalid("user", "or role is required, but only one of them");

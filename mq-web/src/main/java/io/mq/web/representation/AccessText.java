@@ -29,7 +29,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Renders the responses to access control and topic shredding requests as plain text, for clients that accept it. */
+/**
+ * Renders responses as plain text for clients that accept {@code text/plain}. Covers the access control API and topic
+ * shredding.
+ */
 @Provider
 @Produces(MediaType.TEXT_PLAIN)
 public class AccessText implements MessageBodyWriter<Record> {

@@ -47,12 +47,13 @@ public final class ClusterJson {
     }
 
     /**
-     * A node of the cluster.
+     * A node of the cluster. {@code subscriptions} and {@code deliveredPerSecond} are absent if the node did not
+     * respond.
      *
      * @param grpcAddress absent if the node is unreachable
-     * @param present whether the responding node can reach the node
+     * @param present whether this node is reachable from the node that serves the request
      * @param draining whether the node is excluded from leadership
-     * @param usableDiskBytes absent if the node did not respond; the same applies to the two fields after this one
+     * @param usableDiskBytes absent if the node did not respond
      */
     @Schema(requiredProperties = {"nodeId", "present", "draining", "problems"})
     public record ClusterNode(

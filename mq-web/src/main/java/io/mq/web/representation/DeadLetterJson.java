@@ -23,8 +23,8 @@ public final class DeadLetterJson {
     }
 
     /**
-     * Either argument may be null. An empty cause is rejected, so that an unset script variable cannot select all
-     * messages.
+     * Creates a filter on a failure's cause and reason. A null argument matches all messages. An empty cause is an
+     * error, so that a script with an unset variable cannot select all messages by accident.
      */
     public static FailureFilter filter(String cause, String reason) {
         return new FailureFilter(

@@ -19,15 +19,18 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A response body that contains messages. Keys and payloads are encoded only when the client is ready for them, because
- * their JSON form is up to six times as large as their bytes. JSON-B writes a placeholder for each key and payload.
- * While the body is sent, the encoded value replaces the placeholder, one piece at a time.
+ * A response body that contains messages. To save memory, large keys and payloads stay in binary form until they are
+ * sent, because their JSON form is up to six times as large. The JSON is first generated with placeholders for these
+ * values. When sending reaches a placeholder, the real value is encoded and sent in small pieces.
  *
  * <p>Used by one thread at a time.
  */
 public final class MessageBody implements BodySource {
 
-    /** A multiple of three, so that base64 has no padding between two pieces. */
+    /**
+     * The number of bytes that are encoded at a time. Must be a multiple of three, or base64 would insert padding in
+     * the middle of a value.
+     */
     private static final int PIECE_BYTES = 48 << 10;
 
     /** Keys and payloads are encoded immediately up to this total size, which covers most responses. */

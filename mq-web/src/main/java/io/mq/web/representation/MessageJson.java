@@ -92,7 +92,9 @@ public final class MessageJson {
                 .toList();
     }
 
-    /** Either argument may be null. */
+    /**
+     * Returns when a message is due. At most one argument may be non-null. If both are null, the message is due now.
+     */
     public static Due due(Duration delay, Instant deliverAt) {
         if (delay != null && deliverAt != null) {
             throw Field.invalid("delay", "and deliverAt are mutually exclusive; specify only one");

@@ -21,14 +21,17 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of the overview and its history. */
 public final class OverviewJson {
-    /** Limits the overview's list of concerns to one screen. The topic and group lists show the rest. */
+    /**
+     * The maximum number of problems in the overview, about one screenful. Users can find the remaining problems in the
+     * topic and group lists.
+     */
     private static final int CONCERNS_MAX = 20;
 
     private static final int ROWS_MAX = 5;
 
     private OverviewJson() {}
 
-    /** Rounds to two decimals, which is enough to show a rate of one message per history step. */
+    /** Rounds to two decimals. That is enough for a rate of one message per sampling interval not to show as zero. */
     static double rounded(double metric) {
         return Math.rint(metric * 100) / 100;
     }
@@ -224,8 +227,8 @@ public final class OverviewJson {
     }
 
     /**
-     * Time series as columns of equal length. A history of topics has only the publish and delivery rates. A group's
-     * history has the other metrics.
+     * Time series, as parallel lists with one value per entry of {@code times}. A history of topics has only the
+     * publish and delivery rates. A history of a group has only the lag and the consumption rate.
      */
     @Schema(requiredProperties = {"since", "stepSeconds", "times"})
     public record History(

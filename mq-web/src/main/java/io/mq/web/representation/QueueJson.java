@@ -177,8 +177,8 @@ public final class QueueJson {
             String reason) {
 
         public RedriveRequest toRequest() {
-            // Reject an empty list. Otherwise a client that passes on an empty search result would redrive all
-            // messages.
+            // The broker takes an empty list to mean "all messages". Reject it here, so that a client whose search
+            // found nothing does not redrive everything by accident.
             if (messages != null && messages.isEmpty()) {
                 throw Field.invalid("messages", "is empty; omit it to redrive all dead and parked messages");
             }

@@ -23,8 +23,8 @@ public final class WorkJson {
     private static final int MESSAGES_MAX = 1000;
 
     /**
-     * The length limit of a lease token, above the length of any valid token. A limit is needed because responses echo
-     * the token and must stay small.
+     * The maximum accepted length of a lease token. Valid tokens are shorter. The response repeats each token, so
+     * without this limit a client could cause a very large response.
      */
     private static final int TOKEN_CHARS_MAX = 200;
 

@@ -34,7 +34,10 @@ final class BodyText {
         }
     }
 
-    /** JSON starts with an ASCII character, so a zero in the first two bytes indicates UTF-16. */
+    /**
+     * Detects the charset from the body's first two bytes, and falls back to the Content-Type. JSON starts with an
+     * ASCII character, so a zero in these bytes indicates UTF-16 even without a byte order mark.
+     */
     private static Charset charset(byte[] body, MediaType type) {
         int first = body.length < 2 ? -1 : (((body[0] & 0xFF) << 8) | (body[1] & 0xFF));
         if (first == 0xFEFF || (first >= 0 && body[0] == 0)) {

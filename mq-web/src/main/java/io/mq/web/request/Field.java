@@ -38,12 +38,14 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         }
     }
 
-    /** As in protobuf's JSON mapping, 1000, 1e3 and 1000.0 are the same number. */
+    /** Matches a number. As in protobuf's JSON mapping, an integer may be written as 1000, 1e3 or 1000.0. */
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]+");
 
-    /** No valid integer needs more digits, and parsing very long numbers is slow. */
+    /**
+     * Longer numbers are rejected without parsing, because parsing them is slow and no valid value needs more digits.
+     */
     private static final int DIGITS_MAX = 100;
 
     private static final int SHOWN_CHARS_MAX = 80;
@@ -139,10 +141,11 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                     return value;
                 }
             } catch (ArithmeticException | NumberFormatException e) {
-                // A fraction or an overflow is rejected below, like a number out of range.
+                // Fall through: a fraction or an overflow gets the same error as a number that is out of range.
             }
         }
-        // Do not mention the Java type's range in the error if the input is not an integer at all.
+        // Show the range in the error only if it helps: the field declares bounds, or the input is an integer that
+        // overflows. For input such as "abc", the range of the Java type would only distract.
         boolean showsRange = bounds.isPresent() || WHOLE_NUMBER.matcher(text).matches();
         throw invalid(
                 name,
@@ -178,8 +181,8 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     public static Duration duration(String name, String text) {
         if (text.endsWith("M")) {
-            // The unit is ambiguous. If the user meant months, reading it as minutes would make retention delete data
-            // too early.
+            // Reject the ambiguous unit "M". If a user who wants six months of retention got six minutes, data would be
+            // lost.
             throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(shown(text)));
         }
         try {
@@ -196,7 +199,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                 return time;
             }
         } catch (DateTimeParseException e) {
-            // A malformed timestamp is rejected below, like one out of range.
+            // Fall through: a malformed timestamp gets the same error as a timestamp that is out of range.
         }
         throw invalid(name, "%s is not a timestamp such as %s".formatted(shown(text), TIME));
     }

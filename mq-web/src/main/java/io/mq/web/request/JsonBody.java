@@ -33,8 +33,8 @@ import java.util.Optional;
 public class JsonBody implements MessageBodyReader<Record> {
 
     /**
-     * Limits parsed entries to ten times the longest list that any request accepts. The body size limit is not enough,
-     * because a parsed entry needs about twenty times the memory of its text.
+     * The maximum number of entries in a JSON list or map, ten times the longest valid list. The limit on the body size
+     * does not protect the heap, because a parsed entry needs about twenty times as much memory as its text.
      */
     private static final int ENTRIES_MAX = 10_000;
 
@@ -105,7 +105,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         return members.create(values);
     }
 
-    /** A JSON null counts as omitted, as in protobuf's JSON mapping. */
+    /** Parses one value. Returns null for a JSON null, which counts as omitted, as in protobuf's JSON mapping. */
     private static Object value(JsonParser parser, Event event, Field field) {
         if (event == Event.VALUE_NULL) {
             return null;

@@ -23,8 +23,8 @@ final class Members<T extends Record> {
     private final List<String> names;
 
     /**
-     * All member names, including those of nested objects. Error messages use them to suggest the right name for a
-     * setting given at the wrong nesting level.
+     * All member names, including those of nested objects. Error messages use them for suggestions, such as
+     * {@code config.retention} when a client puts {@code retention} at the top level.
      */
     private final List<String> allNames;
 

@@ -37,7 +37,8 @@ public class Parameters implements ParamConverterProvider {
             if (text == null) {
                 return (T) field.absent();
             }
-            // A form with blank fields sends ?pageSize=&pageToken=, which selects the defaults.
+            // Treat an empty value as omitted, so that the default applies. HTML forms send blank fields this way, for
+            // example as "?pageSize=".
             return text.isEmpty() && hasDefault && field.type() != String.class
                     ? null
                     : (T) field.read(Form.TEXT, text);

@@ -29,8 +29,8 @@ public class RequestHead implements ContainerRequestFilter {
     static final String NAMES = "io.mq.web.parameter-names";
 
     /**
-     * The media type of all errors, which is ignored in the Accept header. Some clients list only this type when a
-     * successful response has no body.
+     * The media type of error responses. It is removed from the Accept header, because some clients list only this type
+     * when they expect no body on success. JAX-RS would reject such requests as not acceptable.
      */
     private static final String ERRORS = "application/problem+json";
 
@@ -80,9 +80,11 @@ public class RequestHead implements ContainerRequestFilter {
     }
 
     /**
-     * Reduces Accept to lower-case types and weights, and removes the header if it is malformed. JAX-RS copies an
-     * accepted type to the response with its letter case and parameters. Without this step, JAX-RS would find no writer
-     * for {@code APPLICATION/JSON}, or declare the wrong charset.
+     * Normalizes the Accept header: converts the media types to lower case and drops all parameters except {@code q}. A
+     * malformed header is removed.
+     *
+     * <p>This is needed because JAX-RS uses the accepted type verbatim as the response's type. It would find no writer
+     * for {@code APPLICATION/JSON}, and would declare whichever charset the client named.
      */
     private static void normalizeAccept(ContainerRequestContext request) {
         String accept = "";

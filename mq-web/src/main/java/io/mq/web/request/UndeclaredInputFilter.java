@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 @Provider
 public class UndeclaredInputFilter implements ContainerRequestFilter {
 
-    /** Bodies that count as empty, for clients that always send JSON. */
+    /** Bodies that count as empty. Some clients send one of these even when the operation takes no body. */
     private static final Set<String> NOTHING = Set.of("", "{}", "null");
 
     private static final int NOTHING_BYTES_MAX = 100;

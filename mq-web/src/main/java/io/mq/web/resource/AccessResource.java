@@ -175,7 +175,7 @@ public class AccessResource {
         return Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource));
     }
 
-    /** Each node has its own audit log. */
+    /** Returns events from this node's audit log. Each node has its own log. */
     @GET
     @Path("audit")
     public CompletionStage<AuditEventList> audit(

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks resource methods that must not return stale state. The request waits until this node has applied all earlier
- * changes, meaning those that any node had acknowledged when the request arrived.
+ * Marks resource methods that must not return stale state. Before the method runs, this node applies every change that
+ * the cluster had acknowledged when the request arrived.
  */
 @NameBinding
 @Retention(RetentionPolicy.RUNTIME)

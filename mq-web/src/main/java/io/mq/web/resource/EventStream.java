@@ -25,8 +25,9 @@ final class EventStream implements BodySource {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * How long a client may read nothing before it is disconnected. This exceeds the delay that a few lost packets
-     * cause. The socket has a small send buffer, so a stall shows quickly.
+     * How long the socket's send buffer may stay full before the client is disconnected. This is long enough to survive
+     * a few lost packets. {@code SendBufferProbe} keeps the buffer small, so it fills soon after the client stops
+     * reading.
      */
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
@@ -76,7 +77,8 @@ final class EventStream implements BodySource {
                     if (failure == null) {
                         return event("overview", OverviewJson.Overview.of(sample, null));
                     }
-                    // The caller's credentials are no longer valid, or the node is shutting down.
+                    // End the stream with an error event. Either the caller's credentials are no longer valid, or the
+                    // node is shutting down.
                     eventsLeft = 0;
                     return event("problem", Problem.of(Failures.refusal(failure, "the statistics cannot be read")));
                 });

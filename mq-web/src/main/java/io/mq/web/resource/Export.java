@@ -34,7 +34,10 @@ final class Export implements BodySource {
      */
     private static final int EXPORTS_MAX = 4;
 
-    /** The timeout for reading a page, and the longest wait for a quota or a leader election. */
+    /**
+     * The timeout for reading a page. Also limits how long a page is retried after temporary errors, such as an
+     * exceeded quota or a leader election.
+     */
     static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Semaphore PERMITS = new Semaphore(EXPORTS_MAX);
@@ -88,7 +91,7 @@ final class Export implements BodySource {
         return page(Duration.ZERO, System.nanoTime() + PAGE_TIMEOUT.toNanos())
                 .thenAccept(this::add)
                 .exceptionally(failure -> {
-                    // The status has been sent, so only a last line can tell the client that the export is incomplete.
+                    // Status 200 has already been sent, so report the failure in a final line of the body.
                     lines.appendJson(Map.of("error", Problem.of(refusal(failure))))
                             .appendText("\n");
                     nextToken = "";

@@ -52,7 +52,11 @@ public class ListParameters {
                 && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
     }
 
-    /** @param metrics the numeric sort keys, by the name of their JSON member */
+    /**
+     * Sorts the rows and returns the requested page.
+     *
+     * @param metrics maps each value of the {@code sort} parameter to the function that extracts its numeric sort key
+     */
     <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> metrics) {
         Optional<ToDoubleFunction<T>> metric = Optional.ofNullable(metrics.get(sort));
         if (metric.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {

@@ -34,12 +34,12 @@ public class MetricsResource {
 
     private static final ExpositionFormats FORMATS = ExpositionFormats.init();
 
-    /** With many topics, a scrape allocates tens of megabytes. */
+    /** Runs one scrape at a time, because a scrape of many topics allocates tens of megabytes. */
     private static final SerialRequests SCRAPES = new SerialRequests();
 
     private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
 
-    /** The first format is used if the scraper has no preference. */
+    /** The supported exposition formats. The first is used if the scraper has no preference. */
     private static final List<Variant> WRITTEN =
             Variant.mediaTypes(MediaType.TEXT_PLAIN_TYPE, OPEN_METRICS).build();
 
@@ -65,7 +65,7 @@ public class MetricsResource {
             double deliveredPerSecond,
             List<TopicPartition> partitions) {}
 
-    /** Always returns a text format, because scrapers that prefer another format also accept text. */
+    /** Returns all metrics. Only text formats are offered, because scrapers that prefer protobuf also accept text. */
     @GET
     @ExtraParameters("")
     public CompletionStage<Response> all(@Context Request request) {

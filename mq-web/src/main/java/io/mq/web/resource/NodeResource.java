@@ -111,9 +111,9 @@ public class NodeResource {
     }
 
     /**
-     * Returns the gRPC address to give to a client. If gRPC listens on the IP address that the HTTP request arrived at,
-     * uses the host name from that request, because that name is routable and matches the certificate. Otherwise
-     * returns gRPC's first listen address.
+     * Returns the gRPC address to give to a client. Prefers the host name from the client's HTTP request, because the
+     * client can reach that name and it matches the certificate. This works only if gRPC also listens on the IP address
+     * that received the request. Otherwise returns gRPC's first listen address.
      */
     static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
         return listening.stream()
@@ -127,7 +127,10 @@ public class NodeResource {
                         .findFirst());
     }
 
-    /** Health probes need no credentials. Only callers who may describe the cluster get the list of problems. */
+    /**
+     * Returns the node's health. Needs no credentials, but lists the problems only to callers with permission to
+     * describe the cluster.
+     */
     @GET
     @Path("health")
     public Response health() {

@@ -63,7 +63,7 @@ public class OverviewResource {
             @QueryParam("count") @Within(min = 1) Long count, @Context HttpServletRequest request) {
         // Ask the servlet request for the method, because JAX-RS would report a HEAD request as GET.
         if (request.getMethod().equals(HttpMethod.HEAD)) {
-            // A HEAD response has no body. The stream would never write, and so would never detect a disconnect.
+            // Reject HEAD. The stream detects a disconnect only by writing, so without a body it would never end.
             throw new NotAllowedException(Response.status(Response.Status.METHOD_NOT_ALLOWED)
                     .allow(HttpMethod.GET)
                     .build());

@@ -62,7 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Serves one group's view of a topic's messages. A request that waits for a message holds no thread. */
+/** Serves a queue group's operations on one topic, such as receive, settle and redrive. Long polls hold no thread. */
 @Path("topics/{topic}/groups/{group}")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -214,8 +214,8 @@ public class QueueResource {
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
         Optional<ByteBuffer> payload =
                 Optional.ofNullable(edit.payload()).map(text -> encoding.decode("payload", text));
-        // The response contains the edited and the original message. Reserve memory for the maximum message size,
-        // because their sizes are known only after the edit has taken effect.
+        // Reserve memory for two messages of the maximum size, because the response contains both the edited and the
+        // original message. Their real sizes are known only after the edit, when it is too late to reject the request.
         return responder
                 .exchange()
                 .awaitResponseMemory(2 * configuration.get(LimitSettings.MESSAGE_BYTES_MAX))

@@ -25,10 +25,7 @@ import java.util.function.ToLongFunction;
  */
 public final class Responder {
 
-    /**
-     * Extra memory to reserve when a read is retried for lack of memory, so that the retry can load more than the
-     * failed read asked for.
-     */
+    /** Extra memory to reserve before retrying a read that ran out of memory, in case the retry needs slightly more. */
     private static final int RETRY_MARGIN_BYTES = 64 << 10;
 
     private final Exchange exchange;
@@ -81,9 +78,9 @@ public final class Responder {
     }
 
     /**
-     * Like {@link #load}, for a read whose size is known only afterwards. The reading thread charges the result to the
-     * memory budget, or drops the result if it does not fit. Each reading thread therefore holds at most one uncharged
-     * result.
+     * Like {@link #load}, for a read whose size is known only afterwards. If the result does not fit in the memory
+     * budget, it is dropped and read again later. This check runs on the reading thread, so that uncharged results
+     * cannot pile up in an executor's queue.
      */
     <T> CompletableFuture<T> loadAndMeasure(Supplier<CompletionStage<T>> read, ToLongFunction<T> bytes) {
         return load(budget -> read.get().thenApply(result -> {
@@ -111,9 +108,9 @@ public final class Responder {
     }
 
     /**
-     * Writes the response directly, because JAX-RS writers cannot pause for a slow client.
+     * Writes the response directly to the servlet output, because a JAX-RS writer cannot pause for a slow client.
      *
-     * @return completes with null once the response is written, so that JAX-RS only ends the request
+     * @return a stage that completes with null once the response is written, so that JAX-RS writes nothing more
      */
     public <R> CompletionStage<R> stream(Response.ResponseBuilder builder, BodySource body) {
         Response head = builder.build();
@@ -128,7 +125,9 @@ public final class Responder {
         return new BodyPump(exchange, response, body).start(!isHead).thenApply(ended -> null);
     }
 
-    /** Never reaches a client, because {@link #load} retries. */
+    /**
+     * Signals that a result did not fit in the memory budget. {@link #load} then retries, so no client sees this error.
+     */
     private static final class NoMemoryException extends RuntimeException {
 
         private static final long serialVersionUID = 1;

@@ -40,8 +40,9 @@ public class TailResource {
         Query query = asked.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
         return asked.answer(responder, () -> {
-            // This is a retry, because there was no memory for the first result. A tail that starts at the end of the
-            // topic would now silently skip the messages that the first run found, so fail instead.
+            // This lambda runs again if there was no memory for its first result. Without a cursor or "last", a second
+            // run would start at the topic's new end and silently skip the messages that the first run found. Fail
+            // instead.
             if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
                 throw responder.noMemory();
             }

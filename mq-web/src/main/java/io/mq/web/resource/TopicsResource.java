@@ -55,7 +55,7 @@ public class TopicsResource {
             "lag", TopicSummary::lag,
             "dead", TopicSummary::dead);
 
-    /** The descriptions of all partitions may take megabytes. */
+    /** Runs one listing at a time, because a listing describes all partitions, which may take megabytes. */
     private static final SerialRequests LISTINGS = new SerialRequests();
 
     @Inject

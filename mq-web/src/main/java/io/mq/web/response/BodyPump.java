@@ -59,7 +59,10 @@ public final class BodyPump {
         ended.complete(null);
     }
 
-    /** Returns the future to wait for, or null if the body has ended or the client has disconnected. */
+    /**
+     * Writes pieces until it has to wait or yield. Returns the future after which writing can continue, or null if the
+     * body has ended or the client has disconnected.
+     */
     private CompletableFuture<?> writeWhatIsReady() throws IOException {
         for (int i = 0; i < PIECES_PER_TURN && exchange.whenSent().isDone(); i++) {
             if (exchange.isClosed()) {

@@ -28,18 +28,21 @@ final class Connections extends ConnectionProbe.Adapter {
      */
     private static final int HEAP_BYTES_PER_CONNECTION = 64 << 10;
 
-    /** This many connections beyond the limit get an error response. Further ones are closed at once. */
+    /**
+     * The number of connections beyond the limit that are still accepted, only to send them an error response. Any
+     * further connections are closed at once.
+     */
     private static final int REFUSED_MAX = 256;
 
     /**
-     * The size of one socket read. It limits the memory that a request can use before it is charged to the memory
-     * budget. By default, Grizzly reads the socket's whole receive buffer.
+     * The size of one socket read. Bytes are charged to the memory budget only after they are read, so reads must be
+     * small. By default, Grizzly would read the socket's whole receive buffer at once.
      */
     private static final int READ_BYTES = 32 << 10;
 
     /**
-     * A request line and headers up to this size are not counted separately, because the heap allowance per connection
-     * covers them.
+     * A request head (the request line and headers) up to this size is not charged, because it fits in the heap that is
+     * allowed for each connection.
      */
     static final int SMALL_HEAD_BYTES = 8 << 10;
 
@@ -47,8 +50,8 @@ final class Connections extends ConnectionProbe.Adapter {
     private static final int STREAM_BYTES = 4 << 10;
 
     /**
-     * The allowance for frames of cancelled HTTP/2 streams. These frames stay in the write queue although they no
-     * longer count against the memory budget.
+     * Extra bytes that an HTTP/2 connection may have in its write queue. The frames of a cancelled stream stay queued
+     * after their memory charge has been released, and should not get the client disconnected.
      */
     private static final int CANCELLED_BYTES_MAX = 2 << 20;
 
@@ -93,8 +96,9 @@ final class Connections extends ConnectionProbe.Adapter {
     }
 
     /**
-     * Returns whether the client keeps sending requests without reading the responses. Only bodies are charged to the
-     * memory budget, so responses without a body need this limit. Must be called once per request.
+     * Returns whether the client keeps sending requests without reading the responses. The memory budget alone would
+     * not stop such a client, because it counts only bodies and some responses have none. Must be called once per
+     * request.
      *
      * @param chargedBytes the size of all unsent response bodies of this node
      */
@@ -103,8 +107,8 @@ final class Connections extends ConnectionProbe.Adapter {
         if (isHttp2(connection, request)) {
             return queuedBytes > CANCELLED_BYTES_MAX + 2 * chargedBytes;
         }
-        // Count responses instead of bytes: Grizzly reports a body as sent before it subtracts the body from the queue
-        // size.
+        // For HTTP/1, count responses, because the queue's byte count is unreliable. It may still include a large body
+        // that Grizzly has already reported as sent.
         Client client = open.get(connection);
         return client != null
                 && client.unreadResponses().updateAndGet(count -> queuedBytes == 0 ? 0 : count + 1)
@@ -142,7 +146,7 @@ final class Connections extends ConnectionProbe.Adapter {
         }
     }
 
-    /** Records that all bytes read from the connection have been parsed, and returns how many were new. */
+    /** Records that all bytes read from the connection have been parsed. Returns the bytes read since the last call. */
     long parsed(Connection connection) {
         Client client = open.get(connection);
         long bytes = client == null ? 0 : client.unparsedBytes().getAndSet(0);

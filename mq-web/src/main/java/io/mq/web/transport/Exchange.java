@@ -30,7 +30,7 @@ public final class Exchange {
     private final Exchanges all;
     private final Connection<?> connection;
 
-    /** The connection, or with HTTP/2 the stream. */
+    /** The connection for an HTTP/1 request, or the stream for an HTTP/2 request. */
     private final Closeable channel;
 
     private final HttpMemory.Charge request;
@@ -87,7 +87,10 @@ public final class Exchange {
         return response;
     }
 
-    /** Completes on a worker thread when {@link #responseMemory} holds this many bytes, or fails with BROKER_BUSY. */
+    /**
+     * Reserves this many bytes in {@link #responseMemory}. The future completes on a worker thread, or fails with
+     * BROKER_BUSY if the memory does not become available.
+     */
     public CompletableFuture<Void> awaitResponseMemory(long bytes) {
         return response.await(bytes, CONTEXT_BYTES, executor());
     }

@@ -42,10 +42,12 @@ import org.glassfish.grizzly.http.util.Header;
 import org.glassfish.grizzly.http.util.HttpStatus;
 
 /**
- * Sits between Grizzly's HTTP codec and the servlet container, and makes the container's blocking streams non-blocking.
- * A request reaches the container only when its whole body is in memory, so no read waits. Every write is queued at
- * once, so no write waits. The request's {@link Exchange} charges the queued bytes to the memory budget, and
- * disconnects a client that does not read them.
+ * A Grizzly filter that keeps slow clients from blocking the servlet container's threads. It sits between the HTTP
+ * codec and the container.
+ *
+ * <p>Reads never block, because the filter collects a request's whole body before passing the request on. Writes never
+ * block, because the filter queues them without limit. To bound that queue, the request's {@link Exchange} charges the
+ * queued bytes to the memory budget, and disconnects a client that does not read them.
  */
 public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
@@ -97,14 +99,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
         this.delay = delay;
-        // Base64 encodes three bytes as four.
+        // Allow 4/3 of the maximum message size, because base64 encodes three bytes as four.
         this.bodyBytesMax = configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + BODY_OVERHEAD_BYTES;
     }
 
     /**
-     * Installs this filter in place of Grizzly's file cache, which mq does not use. Inserting a filter instead would
-     * break the connections that are open already, because each connection stores its state by the filters' positions
-     * in the chain.
+     * Installs this filter in place of Grizzly's file cache filter, which mq does not use. Inserting an additional
+     * filter would shift the others. That would break open connections, whose state is indexed by filter position.
      */
     public static ExchangeFilter putInto(
             Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
@@ -117,9 +118,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * Returns a probe that adds this filter to older HTTP/2 connections. Each such connection has its own copy of the
-     * filter chain, made before this filter was installed. The request that triggers the probe has already bypassed
-     * this filter, so that request is rejected if its body is incomplete.
+     * Returns a probe that adds this filter to HTTP/2 connections that were opened before the filter was installed.
+     * Such a connection has its own copy of the old filter chain, which the probe updates on the next request. That
+     * request has already bypassed this filter. It is rejected if its body is incomplete, because reading the rest
+     * would block.
      */
     public HttpServerProbe adoptingOlderConnections() {
         return new HttpServerProbe.Adapter() {
@@ -193,7 +195,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             return filters.getInvokeAction();
         }
         if (!filters.getConnection().isOpen()) {
-            // Pipelined requests may still be in the read buffer.
+            // The connection is closed, so drop any pipelined requests that are left in the read buffer.
             return filters.getStopAction();
         }
         boolean isPipelined = connections.parsed(filters.getConnection()) == 0;
@@ -207,7 +209,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 return suspend(filters, before.whenSent(), filters::resume);
             }
             if (before != null && isPipelined) {
-                // Let other connections go first. Otherwise this thread would serve the client's whole pipeline.
+                // Yield the thread between pipelined requests, so that one client cannot monopolize it.
                 LATEST.remove(request.getProcessingState().getHttpContext());
                 return suspend(filters, before.whenSent(), filters::resume);
             }
@@ -240,13 +242,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             request.getResponse().setHeader(Header.Connection, "close");
         });
         if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
-            // Respond immediately, because waiting for the body would keep the headers in memory. Unless the content
-            // is marked as broken, Grizzly also waits for the body before it closes the connection.
+            // There is no memory for these headers, so reject the request without waiting for its body. Marking the
+            // content as broken makes Grizzly close the connection without waiting for the body either.
             request.setContentBroken(true);
             request.getResponse().setHeader(Header.Connection, "close");
         } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
-            // For an Upgrade or CONNECT request, Grizzly treats the rest of the connection as the body, so the body
-            // never ends.
+            // Do not collect the body of an Upgrade or CONNECT request. Grizzly treats the rest of the connection as
+            // the body, so it would never end.
             if (request.isIgnoreContentModifiers()
                     && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
                 exchange.refuse(Field.invalid("Upgrade", "is not supported together with a body; leave it out"));
@@ -277,7 +279,11 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return delayed.isDone() ? signedIn : CompletableFuture.allOf(signedIn, delayed);
     }
 
-    /** Authenticates without blocking, because after a key rotation every request with a JWT waits for the new keys. */
+    /**
+     * Checks a bearer token before the request enters the container, so that the check blocks no thread. After the
+     * token issuer rotates its keys, all requests with a JWT wait for the new keys and could otherwise occupy every
+     * worker thread.
+     */
     private CompletableFuture<Void> signInByToken(HttpRequestPacket request, Exchange exchange) {
         String authorization = request.getHeader(Header.Authorization);
         if (authorization == null || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {

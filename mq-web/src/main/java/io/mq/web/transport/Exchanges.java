@@ -64,8 +64,8 @@ final class Exchanges {
         try {
             workers.execute(() -> runInApplication(task));
         } catch (RejectedExecutionException e) {
-            // Do not rethrow. A future would then run its dependent stages on the calling thread, which may be the
-            // journal thread.
+            // Do not rethrow. The exception would fail the future that submitted this task, and that future's dependent
+            // stages would run on the current thread. This may be the journal thread, which must not be delayed.
             LOG.log(Level.DEBUG, "The HTTP server has stopped and closed its connections", e);
         }
     }

@@ -18,12 +18,15 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class HttpMemory {
 
-    /** A body of this size fits in a socket's buffer, so it rarely stays in memory. */
+    /**
+     * A body up to this size may bypass the queue for memory. It fits in a socket buffer, so it rarely stays on the
+     * heap for long.
+     */
     static final int TINY_BYTES = 64 << 10;
 
     /**
-     * How long a request may wait for memory. This is long enough for a stalled client ahead in the queue to be
-     * disconnected.
+     * How long a request may wait for memory. This leaves enough time to detect and disconnect a stalled client that
+     * holds the memory.
      */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
@@ -34,12 +37,14 @@ public final class HttpMemory {
     private final AtomicLong bypassBytes = new AtomicLong();
 
     /**
-     * The memory that requests already hold while they wait for more. It is not charged to the account, because the
-     * charge would block the reservations that these requests are waiting for.
+     * The memory that waiting requests already hold, such as partial uploads. It is tracked separately from the
+     * account. If it were charged, the waiting requests could fill the account and block each other.
      */
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** Accessed only by {@link #isContended}. */
+    /**
+     * The account's count of rejections at the last call of {@link #isContended}. No other method accesses this field.
+     */
     private long refusalsSeen;
 
     HttpMemory(MemoryAccount account) {
@@ -101,8 +106,8 @@ public final class HttpMemory {
         }
 
         /**
-         * Grows the charge of a body that cannot wait for memory, or throws if there is no room. The body may exceed
-         * the share if no other large body is charged.
+         * Grows the charge for a body that cannot wait for memory, or throws if the share is too full. A body that is
+         * larger than the whole share is still allowed while the share is otherwise almost unused.
          */
         public synchronized void growToOrRefuse(long total) {
             if (total <= TINY_BYTES || tryGrowTo(total)) {
@@ -114,7 +119,10 @@ public final class HttpMemory {
             set(total);
         }
 
-        /** Charges bytes that are already in memory, even beyond the limit. */
+        /**
+         * Sets the charge to {@code total} bytes without checking the limit. Use it for bytes that are already in
+         * memory.
+         */
         public synchronized void resize(long total) {
             if (!isClosed) {
                 long change = Math.max(total - bytes, -bypassed);
@@ -150,8 +158,8 @@ public final class HttpMemory {
                 waitingBytes.addAndGet(-heldBytes);
                 return CompletableFuture.failedFuture(refusal());
             }
-            // Cap the reservation. Otherwise a body about as large as the share, or larger, would wait until the share
-            // is completely unused, which may never happen.
+            // Reserve at most three quarters of the share. Otherwise a very large body would have to wait until the
+            // share is completely unused, which may never happen on a busy node.
             Reservation reservation = account.reserve(Math.min(total + headroom, account.limit() - 2 * headroom));
             return reservation
                     .granted(executor)

@@ -7,14 +7,14 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * Runs an expensive step for one request at a time, in order of arrival. Waiting requests hold no thread. With a lock,
- * they could occupy all HTTP worker threads and block even health checks.
+ * Runs an expensive step for one request at a time, in order of arrival. Waiting requests hold no thread. If they
+ * waited on a lock instead, they could occupy all HTTP worker threads and block even health checks.
  *
  * <p>Thread-safe.
  */
 public final class SerialRequests {
 
-    /** The container uses about 30 KiB for each waiting request. */
+    /** Limits the number of waiting requests, because each takes about 30 KiB in the servlet container. */
     static final int WAITING_MAX = 128;
 
     private final Semaphore permits = new Semaphore(WAITING_MAX);
@@ -34,7 +34,8 @@ public final class SerialRequests {
         CompletableFuture<T> result = new CompletableFuture<>();
         last = last.thenRunAsync(
                 () -> {
-                    // Completing the result also writes the response, so the next step waits for that too.
+                    // Run the step on this thread. Completing the result also serializes the response, so the next step
+                    // starts only after that work is done.
                     var unused = result.completeAsync(step, Runnable::run);
                     permits.release();
                 },

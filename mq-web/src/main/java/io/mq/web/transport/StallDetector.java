@@ -3,7 +3,7 @@ package io.mq.web.transport;
 import java.time.Duration;
 
 /**
- * Decides when a client sends or reads too slowly. Only time in which the node waits for the client counts.
+ * Detects a client that sends or reads too slowly. The clock runs only while the node is waiting for the client.
  *
  * <p>Thread-safe.
  */

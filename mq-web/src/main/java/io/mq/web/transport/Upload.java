@@ -15,7 +15,10 @@ import org.glassfish.grizzly.memory.MemoryManager;
 /** Collects the body of one request as it arrives, and charges it to the memory budget. Used by one thread at a time. */
 final class Upload {
 
-    /** A body is in memory four times: as received, decoded, as a message and in its batch. */
+    /**
+     * A body is charged at four times its size, because it is copied: it exists as received, in decoded form, as a
+     * message and in a batch.
+     */
     static final int COPIES = 4;
 
     /** The most body bytes to buffer before the caller must be authenticated. */
@@ -48,7 +51,10 @@ final class Upload {
         this.signIn = signIn;
     }
 
-    /** Copies the bytes, because a small slice would keep Grizzly's whole read buffer in memory. */
+    /**
+     * Appends a part of the body. The bytes are copied, because a small slice would keep Grizzly's whole read buffer in
+     * memory.
+     */
     void add(Buffer part) {
         receivedBytes += part.remaining();
         exchange.received(part.remaining());
@@ -86,9 +92,9 @@ final class Upload {
     }
 
     /**
-     * Charges only the bytes that have arrived, so that a slow sender holds little memory. Once the memory share is
-     * full, waits for enough memory for the whole body. If several uploads each held some memory and waited for a
-     * little more, they could deadlock.
+     * Charges the body to the memory budget. Normally only the bytes received so far are charged, so that a slow sender
+     * holds little memory. If the share is full, the upload releases its charge and waits for enough memory for the
+     * whole body. Waiting for one part at a time could deadlock, with each upload holding memory that the others need.
      */
     private CompletableFuture<Void> charge() {
         HttpMemory.Charge memory = exchange.requestMemory();

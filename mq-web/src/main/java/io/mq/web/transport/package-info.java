@@ -1,5 +1,6 @@
 /**
- * Moves HTTP bodies between sockets and memory below the servlet container, so that no thread waits for a client and every
- * byte is charged to the memory budget. {@link io.mq.web.transport.ExchangeFilter} is the entry point.
+ * Transfers HTTP bodies between sockets and memory, in a layer below the servlet container. This layer ensures that no
+ * thread waits for a client and that every byte is charged to the memory budget.
+ * {@link io.mq.web.transport.ExchangeFilter} is the entry point.
  */
 package io.mq.web.transport;

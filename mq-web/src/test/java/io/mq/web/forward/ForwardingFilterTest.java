@@ -25,7 +25,7 @@ class ForwardingFilterTest {
                 "cluster",
                 "/cluster/nodes/n1/drain"
             })
-    void nodeAnswersForItself(String path) {
+    void nodeRequestsAreServedLocally(String path) {
         assertThat(RestOperations.of(path)).isEqualTo(Operation.LOCAL);
     }
 
@@ -42,7 +42,7 @@ class ForwardingFilterTest {
                 "nodes",
                 "topics/cluster"
             })
-    void everythingElseIsTheLeaders(String path) {
+    void otherRequestsAreRoutedToCatalogLeader(String path) {
         assertThat(RestOperations.of(path)).isEqualTo(Operation.CATALOG);
     }
 
@@ -66,7 +66,7 @@ class ForwardingFilterTest {
     }
 
     @Test
-    void pathAndQueryStayAsTheyWereEncoded() {
+    void pathAndQueryKeepTheirEncoding() {
         assertThat(ForwardingFilter.target(URI.create("http://h:1/api/v1/topics/a%2Fb?x=%26&y")))
                 .isEqualTo("/api/v1/topics/a%2Fb?x=%26&y");
         assertThat(ForwardingFilter.target(URI.create("http://h:1/api/v1/topics")))

@@ -143,7 +143,7 @@ class HttpForwarderTest {
     }
 
     @Test
-    void answerComesBackAsItIs() throws Exception {
+    void responseIsRelayedUnchanged() throws Exception {
         LeaderResponse answer = get(requests.send(get("/x"), leadership));
 
         assertThat(answer.status()).isEqualTo(418);
@@ -198,14 +198,14 @@ class HttpForwarderTest {
     }
 
     @Test
-    void requestIsRefusedWhereNobodyLeads() {
+    void rejectsRequestWhenThereIsNoLeader() {
         leadership.update(false, Optional.empty());
 
         assertRefused(Reason.NOT_LEADER, "no leader", () -> get(requests.send(get("/x"), leadership)));
     }
 
     @Test
-    void leaderThatCannotBeReachedIsNamed() {
+    void errorNamesUnreachableLeader() {
         leader.stop(0);
 
         assertRefused(

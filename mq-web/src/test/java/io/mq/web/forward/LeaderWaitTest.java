@@ -106,7 +106,7 @@ class LeaderWaitTest {
         return answers;
     }
 
-    /** The padding makes some bodies too large for a single read. */
+    /** Creates a topic. The JSON is padded with spaces, so that some bodies need more than one socket read. */
     private Answer createTopic(int number) throws IOException {
         String body = "{" + " ".repeat(number * 30_000) + "\"name\":\"t" + number + "\"}";
         return new RawHttp(node.address())

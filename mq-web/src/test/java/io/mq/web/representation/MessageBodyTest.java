@@ -15,7 +15,7 @@ class MessageBodyTest {
 
     @ParameterizedTest
     @EnumSource
-    void payloadsThatAreEncodedPieceByPieceGiveTheSameJson(Encoding encoding) {
+    void incrementalEncodingProducesSameJson(Encoding encoding) {
         byte[] noise = new byte[200_001];
         new Random(1).nextBytes(noise);
         List<ByteBuffer> payloads = List.of(

@@ -22,7 +22,7 @@ class TopicJsonTest {
     }
 
     @Test
-    void settingsAreReadAsTheyAreShown() {
+    void settingsRoundTripThroughJson() {
         assertMeans(
                 new TopicSettings("7d", 1000L, 10, true, null, null),
                 new TopicConfig(
@@ -43,7 +43,7 @@ class TopicJsonTest {
     }
 
     @Test
-    void settingsThatAreMissingAsAWholeSetNothing() {
+    void missingSettingsYieldDefaults() {
         assertThat(TopicSettings.read(null)).isEqualTo(TopicConfig.DEFAULTS);
     }
 }

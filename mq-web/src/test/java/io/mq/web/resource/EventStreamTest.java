@@ -61,7 +61,7 @@ class EventStreamTest {
     }
 
     @Test
-    void stalledClientsHoldAllStreamsOnlyUntilDisconnected() throws IOException {
+    void stalledClientsAreDisconnectedToFreeEventStreams() throws IOException {
         for (int i = 0; i < STREAMS_MAX; i++) {
             openAndStall();
         }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeResourceTest {
     @ParameterizedTest
     @CsvSource({"0.0.0.0, mq.example:7", "192.0.2.1, mq.example:7", "192.0.2.2, 192.0.2.2:7"})
-    void grpcIsNamedAsTheClientReachesIt(String listening, String expected) {
+    void advertisesGrpcAddressThatClientCanReach(String listening, String expected) {
         assertThat(NodeResource.reachable(List.of(new InetSocketAddress(listening, 7)), "192.0.2.1", "mq.example"))
                 .contains(expected);
     }

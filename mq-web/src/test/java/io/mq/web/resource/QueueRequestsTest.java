@@ -24,7 +24,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void eachActionIsAnsweredInOrderAndCounted() {
+    void settlementResultsAreReturnedInOrderAndCounted() {
         publish(6);
         call(200, "PUT " + group, "{'backoff': '5m'}");
         String received =
@@ -84,7 +84,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void discardOfNamedMessagesTakesOnlyThoseInItsState() {
+    void discardSkipsListedMessagesInOtherStates() {
         publish(4);
         settle(post("receive", "{'max': 4, 'wait': '10s'}"), "reject", "reject", "reject", "park");
         post("redrive", "{'messages': [{'offset': 0}]}");
@@ -101,7 +101,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void editRemovesTheHeadersThatItNamesAndKeepsTheOthers() {
+    void editRemovesOnlyListedHeaders() {
         call(201, "POST " + topic + "/messages", "{'headers': {'kept': '1', 'tpyo': '2'}}");
         settle(post("receive", "{'wait': '10s'}"), "park");
 
@@ -128,7 +128,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void moreRequestsWaitThanThereAreThreads() {
+    void longPollsCanOutnumberWorkerThreads() {
         assertThat(post("receive", "{}")).contains("'messages':[]");
         List<CompletableFuture<HttpResponse<String>>> polls = IntStream.range(0, 60)
                 .mapToObj(i -> send("POST " + queue + "/receive", "{'wait': '30s'}"))
@@ -157,7 +157,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void noOtherMessageStandsInForAnExpiredOne() {
+    void fetchingExpiredMessageReturnsNotFound() {
         assertThat(call(200, "PATCH " + topic, "{'config': {'ttl': '1h', 'keepUnsettled': true}}"))
                 .contains("'ttl':'1h'", "'keepUnsettled':true");
         call(201, "POST " + topic + "/messages?ttl=1ms", "");
@@ -167,7 +167,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void badRequestsNameTheirFieldAndMakeNoGroup() {
+    void invalidRequestsReportFieldAndCreateNoGroup() {
         String[][] rows = {
             {"POST " + queue + "/receive", "{'wait': '31s'}", "wait"},
             {"POST " + queue + "/receive", "{'max': 0}", "max"},

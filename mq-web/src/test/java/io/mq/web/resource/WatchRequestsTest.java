@@ -47,7 +47,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void topicSumsUpItsGroups() {
+    void topicSummaryAggregatesItsGroups() {
         publish(5);
         commit("-a", name, 1);
         commit("-b", name, 2);
@@ -76,7 +76,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void searchAndTailTakeTheSameCriteria() {
+    void searchAndTailAcceptSameCriteria() {
         String cursor = all("cursor", get(topic + "/tail")).get(0);
         publish(3);
         call(
@@ -99,7 +99,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void wrongParametersAreNamed() {
+    void invalidParametersAreRejectedWithExplanation() {
         Map.of(
                         "/topics?sort=size",
                         "bytes",
@@ -152,7 +152,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
-    void overviewIsAnsweredByTheNodeThatWasAsked() {
+    void overviewIsNotForwarded() {
         String nodeId = follower.broker().status().nodeId();
 
         assertThat(get("/overview?history=true")).contains(nodeId, "'stepSeconds':30");

@@ -26,7 +26,7 @@ class HttpMemoryTest {
     }
 
     @Test
-    void bodyAboveTheLimitWaitsForLargeOnesButNotForSmallOnes() {
+    void bodyLargerThanShareWaitsOnlyForOtherLargeBodies() {
         HttpMemory.Charge large = holding(8 * MIB);
         CompletableFuture<Void> waiting = await(40 * MIB, 0);
         holding(MIB);
@@ -51,7 +51,7 @@ class HttpMemoryTest {
     }
 
     @Test
-    void waitingIsRefusedWithTheSharesNameWhenWaitersHoldTooMuch() {
+    void rejectsNewWaiterWhenWaitersHoldTooMuchMemory() {
         holding(16 * MIB);
 
         assertThat(await(8 * MIB, 5 * MIB)).isNotDone();

@@ -13,7 +13,7 @@ class SerialRequestsTest {
     private final Queue<Runnable> workers = new ArrayDeque<>();
 
     @Test
-    void nextStepGetsAThreadOnlyAfterThePreviousHasEndedEvenWithAFailure() {
+    void nextStepStartsOnlyAfterPreviousStepEndsEvenIfItFails() {
         var failing = requests.submit(() -> Integer.parseInt("x"), workers::add);
         var next = requests.submit(() -> 2, workers::add);
         assertThat(workers).hasSize(1);
