@@ -14,7 +14,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
 
-/** Checks the dependency rules of the architecture page for this module. */
+/** Checks that this module follows the dependency rules in the architecture documentation. */
 @AnalyzeClasses(packages = "io.mq.cluster", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 

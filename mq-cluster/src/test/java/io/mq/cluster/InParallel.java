@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/** Overlaps actions that mostly wait, such as stopping nodes. */
+/** Runs actions in parallel to save test time. Meant for actions that mostly wait, such as stopping nodes. */
 public final class InParallel {
 
     private InParallel() {}

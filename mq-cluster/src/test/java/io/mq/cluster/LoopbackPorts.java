@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /**
- * Allocates loopback ports for test nodes. A port is unbound until its node starts, and during restarts, so another
- * process could take it. Each process therefore reserves a range by listening on its first port, and hands out the
- * remaining ports in turn.
+ * Allocates loopback ports for test nodes. A node's port is unbound before the node starts and while it restarts, so
+ * another test process could take it. To prevent that, each test process reserves a range of ports by listening on the
+ * first port of the range. It then hands out the other ports of the range in turn.
  */
 public final class LoopbackPorts {
 
@@ -20,10 +20,10 @@ public final class LoopbackPorts {
     private static final int TO = 7_000;
     private static final int RANGE = 500;
 
-    /** Stays open until the process exits. */
+    /** The socket that reserves this process's port range. It stays open until the process exits. */
     private static final ServerSocket RESERVATION = reserveRange();
 
-    /** Guarded by the class. */
+    /** The offset within the range of the port that was last handed out. Guarded by the class lock. */
     private static int lastOffset;
 
     private LoopbackPorts() {}

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.Extension;
 public final class ProcessSetup implements Extension {
 
     /**
-     * These loggers print every setting at startup, and a stack trace for each lost request. The list keeps them
-     * reachable, because a garbage-collected logger loses its level.
+     * The Ratis loggers to silence, because they print every setting at startup and a stack trace for each lost
+     * request. The list also keeps them from being garbage-collected, which would reset their level.
      */
     private static final List<Logger> NOISY_LOGGERS = Stream.of(
                     "org.apache.ratis.grpc.server",
@@ -23,7 +23,8 @@ public final class ProcessSetup implements Extension {
 
     static {
         NOISY_LOGGERS.forEach(logger -> logger.setLevel(Level.SEVERE));
-        // Awaitility would fail whichever test is waiting, even if the thread belongs to another test.
+        // By default, Awaitility fails a waiting test if any thread throws, even a thread of another test. Turn that
+        // off.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 }

@@ -13,7 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.SharedRules;
 
-/** Checks the dependency rules of the architecture page for this module. */
+/** Checks that this module follows the dependency rules in the architecture documentation. */
 @AnalyzeClasses(packages = "io.mq.ejb", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 

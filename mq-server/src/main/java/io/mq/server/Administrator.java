@@ -13,7 +13,7 @@ record Administrator(String name, String password, String hash) {
     /** The password alphabet, without easily confused characters such as 0 and o. */
     private static final String LETTERS = "23456789abcdefghjkmnpqrstuvwxyz";
 
-    /** Gives 118 bits of entropy. */
+    /** The password length, which gives 118 bits of entropy. */
     private static final int PASSWORD_CHARS = 24;
 
     private static final int ID_BYTES = 16;

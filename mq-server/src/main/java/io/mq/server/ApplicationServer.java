@@ -76,12 +76,13 @@ final class ApplicationServer {
                 HTTP + "uri-encoding=ISO-8859-1",
                 HTTP + "allow-payload-for-undefined-http-methods=true",
                 HTTP + "trace-enabled=true",
-                // Message headers may be sent in the query string, where percent-encoding can triple their size.
+                // Allow a long request line. A REST publish may put message headers in the query string, where
+                // percent-encoding can triple their size.
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
-                // The default of 4 KiB is too small for a JWT with many groups.
+                // Raise the HTTP/2 header limit, because the default of 4 KiB is too small for a JWT with many groups.
                 HTTP + "http2-max-header-list-size-in-bytes=" + HTTP_HEAD_BYTES_MAX,
-                // Responses are completed on this pool, so it must not reject tasks. The application limits the number
-                // of requests.
+                // Make the HTTP pool's queue unbounded. Responses are completed on this pool, so it must never reject a
+                // task. The application itself limits the number of requests.
                 CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,
                 // Move Payara's metrics endpoint aside, because the application serves /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
@@ -95,7 +96,7 @@ final class ApplicationServer {
     /** @throws StartupFailedException with the application's own error message, if it reported one */
     void deploy(Path ear) throws StartupFailedException {
         boolean isDeployed = runtime.deploy(APPLICATION, "", ear.toFile());
-        // Payara may report a failed deployment as successful.
+        // Check the application's own report too, because Payara may report a failed deployment as successful.
         StartupReport.requireNoFailure();
         if (!isDeployed || StartupReport.find("grpc").isEmpty()) {
             throw new StartupFailedException(

@@ -27,8 +27,8 @@ final class BootCompilation {
                             new Object[] {new String[] {'"' + directives.toString() + '"'}},
                             new String[] {String[].class.getName()});
         } catch (JMException | JMRuntimeException e) {
-            // Other JVMs do not support compiler directives, and HotSpot rejects a path that contains a quote. The only
-            // consequence is a slower startup.
+            // Ignore the failure, because it only makes the startup slower. It occurs on JVMs other than HotSpot, and
+            // when the path contains a quote.
             return;
         }
     }

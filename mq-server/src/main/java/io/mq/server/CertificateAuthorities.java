@@ -71,7 +71,7 @@ final class CertificateAuthorities implements Closeable {
 
     private static final String AUTHORITY_DAYS = "3650";
 
-    /** Some TLS clients reject a certificate with a longer validity period. */
+    /** The validity period of a certificate. Some TLS clients reject a longer period. */
     private static final String CERTIFICATE_DAYS = "825";
 
     /** Certificates are backdated by a day to tolerate clock skew. */
@@ -79,7 +79,10 @@ final class CertificateAuthorities implements Closeable {
 
     private final Path folder;
 
-    /** The final directory of newly created CAs; empty for CAs that already existed. */
+    /**
+     * The directory to which newly created CAs are moved from their temporary directory. Empty for CAs that already
+     * existed.
+     */
     private final Optional<Path> target;
 
     private CertificateAuthorities(Path folder, Optional<Path> target) {

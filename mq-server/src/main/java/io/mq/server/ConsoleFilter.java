@@ -40,7 +40,8 @@ public final class ConsoleFilter implements Filter {
     private static boolean isClientGone(LogRecord record) {
         Throwable cause = record.getThrown();
         if (cause == null) {
-            // The application server embeds some stack traces in the message text.
+            // The record has no exception, so search its message. The application server embeds some stack traces
+            // there.
             return HTTP_SOCKETS.stream()
                     .anyMatch(name -> String.valueOf(record.getMessage()).contains("at " + name));
         }

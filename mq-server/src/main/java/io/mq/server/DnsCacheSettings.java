@@ -14,7 +14,7 @@ final class DnsCacheSettings {
     private static final String NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
 
     /**
-     * The cache time of successful lookups. It is short compared with a pod restart, and long compared with a lookup.
+     * How long successful lookups are cached. This is shorter than a pod restart, but long enough to keep lookups rare.
      */
     private static final String SECONDS = "5";
 

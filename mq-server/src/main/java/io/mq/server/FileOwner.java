@@ -47,7 +47,8 @@ record FileOwner(Optional<UserPrincipal> user) {
             return;
         }
         for (Path file : files) {
-            // Do not follow symlinks, or the user could plant one to gain ownership of its target.
+            // Do not follow symlinks. Otherwise the node's user could plant a symlink to a file of root, and become
+            // that file's owner.
             if (Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(ROOT)) {
                 Files.setAttribute(file, "posix:owner", user.get(), LinkOption.NOFOLLOW_LINKS);
             }

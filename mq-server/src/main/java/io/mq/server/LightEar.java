@@ -21,9 +21,9 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Repackages the EAR so that plain libraries are referenced through a manifest class path instead of being included.
- * This speeds up deployment. Payara scans every class inside an EAR for annotations, and 95% of the classes belong to
- * libraries that need no scan. The EAR's class loader still loads the referenced libraries.
+ * Repackages the EAR so that it deploys faster. Payara scans every class inside an EAR for annotations, but 95% of the
+ * classes belong to libraries that need no scan. This class moves those libraries out of the EAR and lists them in a
+ * manifest class path, through which the EAR's class loader still finds them.
  */
 final class LightEar {
 
@@ -39,7 +39,10 @@ final class LightEar {
     /** The relative path to the domain from {@code applications/NAME/lib/}, where Payara unpacks an EAR's libraries. */
     private static final String TO_THE_DOMAIN = "../../../";
 
-    /** The JDK's default buffers would cause a system call for every 512 bytes read and every 8 KiB written. */
+    /**
+     * The size of the I/O buffers. With the JDK's defaults, there would be a system call for every 512 bytes read and
+     * every 8 KiB written.
+     */
     private static final int BUFFER_BYTES = 256 << 10;
 
     private LightEar() {}
@@ -59,7 +62,7 @@ final class LightEar {
                     in.transferTo(out);
                     continue;
                 }
-                // Manifest class path entries are separated by spaces, so a file name must not contain one.
+                // Replace spaces in the file name, because a manifest class path uses spaces as separators.
                 Path library = outside.resolve(name.substring("lib/".length()).replace(' ', '_'));
                 try (OutputStream file = create(library)) {
                     in.transferTo(file);

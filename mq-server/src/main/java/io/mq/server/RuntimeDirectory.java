@@ -29,8 +29,8 @@ final class RuntimeDirectory implements Closeable {
     private final Path root;
 
     /**
-     * A symlink to this directory whose own path is ASCII-only. The symlink has its own temporary directory. Empty if
-     * the real path is already ASCII.
+     * A symlink through which Payara accesses this directory if the real path has non-ASCII characters, and otherwise
+     * empty. The symlink is in a temporary directory of its own.
      */
     private final Optional<Path> link;
 

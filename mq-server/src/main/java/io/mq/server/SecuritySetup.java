@@ -39,7 +39,7 @@ final class SecuritySetup {
     }
 
     /**
-     * The location of the CAs. If both are empty, the CAs are next to the data directory.
+     * The location of the CAs. If neither directory is given, the CAs are next to the data directory.
      *
      * @param existing the directory of CAs that an earlier run created
      * @param created the directory in which to create new CAs
@@ -59,8 +59,8 @@ final class SecuritySetup {
                             .formatted(dataDirectory, folder.path()));
         }
         Files.createDirectories(dataDirectory.getParent());
-        // Open the CAs before taking the lock. Locking creates a missing data directory, which a failure to open the
-        // CAs would leave behind.
+        // Open the CAs before taking the lock, because locking creates the data directory if it is missing. In the
+        // other order, a failure to open the CAs would leave a new, empty data directory behind.
         try (CertificateAuthorities authorities = authorityFolders.existing().isPresent()
                         ? CertificateAuthorities.open(
                                 authorityFolders.existing().get())

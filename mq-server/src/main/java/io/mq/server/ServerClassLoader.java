@@ -12,8 +12,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.Manifest;
 
 /**
- * A class loader for Payara that finds classes through a {@link JarIndex}. Payara's own loader searches about 300 jars
- * in turn for each of 15,000 classes.
+ * A class loader for Payara that finds classes through a {@link JarIndex}. This speeds up the start, because Payara's
+ * own loader searches about 300 jars in turn for each of 15,000 classes.
  */
 final class ServerClassLoader extends ExplodedURLClassloader {
 
@@ -88,7 +88,8 @@ final class ServerClassLoader extends ExplodedURLClassloader {
     }
 
     /**
-     * Checks the index first. Most lookups miss, because the application's class loaders delegate to this loader first.
+     * Consults the jar index first, so that a lookup of a missing resource is fast. Such lookups are the majority,
+     * because the application's class loaders ask this loader before searching their own jars.
      */
     @Override
     public URL findResource(String name) {

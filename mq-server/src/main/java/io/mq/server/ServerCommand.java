@@ -108,13 +108,13 @@ public final class ServerCommand implements Callable<Integer> {
         DnsCacheSettings.limit();
         // Without this setting, Payara disables IPv6 for the whole process.
         setDefault("java.net.preferIPv4Stack", "false");
-        // Netty's leak detection is a development aid that records a stack trace for about 1% of all buffers.
+        // Turn off Netty's leak detection, a development aid that records a stack trace for about 1% of all buffers.
         setDefault("io.netty.leakDetection.level", "disabled");
         // Let Netty, and the copy of Netty in Ratis, allocate direct buffers without zeroing them.
         setDefault("io.netty.tryReflectionSetAccessible", "true");
         setDefault("org.apache.ratis.thirdparty.io.netty.tryReflectionSetAccessible", "true");
-        // With two cores or fewer, CompletableFuture starts a new thread for every async stage instead of using the
-        // common pool. Ratis runs such a stage for each log entry.
+        // Give the common pool two threads. With two cores or fewer it would have only one, and CompletableFuture would
+        // then start a new thread for every async stage. Ratis runs such a stage for each log entry.
         if (Runtime.getRuntime().availableProcessors() <= 2) {
             setDefault("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
         }

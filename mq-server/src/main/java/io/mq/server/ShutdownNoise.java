@@ -32,7 +32,8 @@ final class ShutdownNoise {
     }
 
     /**
-     * Turns logging off. Library threads outlive the application by seconds, and fail when they try to load a class.
+     * Turns logging off. Some library threads outlive the application by a few seconds, and would log errors when they
+     * can no longer load its classes.
      */
     static void afterTheApplicationHasStopped() {
         silence(SHUTDOWN_HOOK);

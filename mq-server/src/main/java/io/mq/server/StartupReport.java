@@ -3,8 +3,8 @@ package io.mq.server;
 import java.util.Optional;
 
 /**
- * Reads the startup results that the application publishes as system properties. The class of the same name in the
- * application writes them and documents the format.
+ * Reads the startup results that the application publishes as system properties. The application has its own
+ * {@code StartupReport} class, which writes the properties and documents their format.
  */
 final class StartupReport {
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class StopSignal {
 
-    /** The shutdown deadline. Process managers commonly send SIGKILL ten seconds after SIGTERM. */
+    /** The shutdown deadline. It is just under ten seconds, after which process managers commonly send SIGKILL. */
     private static final Duration STOP_TIME_MAX = Duration.ofMillis(9500);
 
     private final CountDownLatch received = new CountDownLatch(1);

@@ -68,7 +68,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void nodesOfTheSameAuthorityTrustEachOther() throws Exception {
+    void nodesWithTheSameCaTrustEachOther() throws Exception {
         Signed node = second.get(Purpose.NODES);
 
         trusting(first.get(Purpose.NODES)).checkServerTrusted(chain(node), "ECDHE_ECDSA");
@@ -77,7 +77,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void clientIsKnownByItsNameAndIsNoNode() throws Exception {
+    void clientCertificateIdentifiesUserButNotNodeOrServer() throws Exception {
         trusting(first.get(Purpose.CLIENTS)).checkClientTrusted(chain(client), "ECDHE_ECDSA");
 
         assertThat(chain(client)[0].getSubjectX500Principal().getName()).isEqualTo("CN=orders");
@@ -88,7 +88,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void certificateForClientsMakesNobodyANode() {
+    void serverCertificateCannotAuthenticateAsNodeOrClient() {
         assertThatThrownBy(() -> trusting(first.get(Purpose.NODES))
                         .checkClientTrusted(chain(first.get(Purpose.CLIENTS)), "ECDHE_ECDSA"))
                 .isInstanceOf(CertificateException.class);
@@ -98,7 +98,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void authoritiesAreForTheirOwnerAlone() throws Exception {
+    void caFilesAreAccessibleOnlyToTheirOwner() throws Exception {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -110,7 +110,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void newCertificatesAreForTheHostsOfTheOldOnes() throws Exception {
+    void hostsAreReadBackFromExistingCertificate() throws Exception {
         SecurityFolder security = new SecurityFolder(Files.createDirectory(directory.resolve("security")));
         security.put(first);
 
@@ -118,7 +118,7 @@ class CertificateAuthoritiesTest {
     }
 
     @Test
-    void folderWithoutAuthoritiesIsNamed() {
+    void directoryWithoutCasIsReported() {
         assertThatThrownBy(() -> CertificateAuthorities.open(directory))
                 .isInstanceOf(StartupFailedException.class)
                 .hasMessageContaining("%s has no certificate authorities", directory);

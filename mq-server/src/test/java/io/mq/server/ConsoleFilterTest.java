@@ -28,7 +28,7 @@ class ConsoleFilterTest {
     }
 
     @Test
-    void showsAllOfMqAndWarningsOfOthers() {
+    void showsAllMqMessagesButOnlyWarningsFromLibraries() {
         assertThat(isShown("io.mq.core", Level.FINE, null)).isTrue();
         assertThat(isShown("fish.payara", Level.WARNING, new IOException("disk")))
                 .isTrue();
@@ -37,7 +37,7 @@ class ConsoleFilterTest {
     }
 
     @Test
-    void clientsThatDoNotSpeakHttpAreNoNews() {
+    void hidesErrorsFromNonHttpClients() {
         String logger = "org.glassfish.grizzly.filterchain.DefaultFilterChain";
         assertThat(isShown(logger, Level.WARNING, new IllegalStateException("Unknown protocol \u0016\u0003\u0001")))
                 .isFalse();
@@ -46,7 +46,7 @@ class ConsoleFilterTest {
     }
 
     @Test
-    void httpClientsThatGoAwayAreNoNews() {
+    void hidesErrorsFromClientDisconnects() {
         assertThat(isShown("io.mq.web", Level.SEVERE, thrownBy("org.glassfish.grizzly.nio.transport.TCPNIOTransport")))
                 .isFalse();
         assertThat(isShown(

@@ -18,12 +18,12 @@ class DnsCacheSettingsTest {
     private Path directory;
 
     @Test
-    void addressesAreRememberedForSecondsByJavaAndByGrpc() throws IOException {
+    void shortensDnsCacheTimesForJdkAndGrpc() throws IOException {
         assertThat(limits()).isEqualTo("5 1 5");
     }
 
     @Test
-    void whatTheOperatorHasSetStays() throws IOException {
+    void keepsCacheTimesSetByOperator() throws IOException {
         Path security = Files.writeString(
                 directory.resolve("security"), "networkaddress.cache.ttl=60\nnetworkaddress.cache.negative.ttl=7\n");
         assertThat(limits("-Djava.security.properties=" + security, "-Dnetworkaddress.cache.ttl=8"))

@@ -12,7 +12,7 @@ class FileOwnerTest {
     private Path directory;
 
     @Test
-    void directoriesThatAreMissingBelongToWhoeverHasTheOneAbove() {
+    void missingDirectoryResolvesToNearestExistingAncestor() {
         assertThat(FileOwner.existing(directory.resolve("data/mq"))).isEqualTo(directory);
     }
 }

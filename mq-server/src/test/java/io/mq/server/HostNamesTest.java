@@ -20,7 +20,7 @@ class HostNamesTest {
         "müller.example, xn--mller-kva.example",
         "1and1.example, 1and1.example",
     })
-    void hostIsTakenAsCertificatesHaveIt(String text, String host) {
+    void normalizesHostForCertificate(String text, String host) {
         assertThat(HostNames.find(text)).contains(host);
     }
 
@@ -40,12 +40,12 @@ class HostNamesTest {
                 "beef:",
                 "a b",
             })
-    void anythingElseIsNoHost(String text) {
+    void rejectsInvalidHost(String text) {
         assertThat(HostNames.find(text)).isEmpty();
     }
 
     @Test
-    void machineIsReachedByLoopbackAndEachHostIsThereOnce() throws Exception {
+    void machineHostsStartWithLoopbackAndHaveNoDuplicates() throws Exception {
         HostNames hosts = HostNames.ofThisMachine().and(List.of("::1", "n1.example", "localhost"));
 
         assertThat(hosts.hosts())
@@ -55,7 +55,7 @@ class HostNamesTest {
     }
 
     @Test
-    void certificateTellsNamesFromAddresses() {
+    void sanExtensionDistinguishesDnsNamesFromIpAddresses() {
         assertThat(HostNames.of(List.of("localhost", "127.0.0.1", "::1")).extension())
                 .isEqualTo("san=dns:localhost,ip:127.0.0.1,ip:::1");
     }

@@ -35,7 +35,7 @@ class JarIndexTest {
     }
 
     @Test
-    void packageThatOnlyNewerJavasHaveIsFound() throws IOException {
+    void findsVersionedPackageInMultiReleaseJar() throws IOException {
         URL jar = jar(
                 "versions.jar",
                 Map.of(

@@ -36,7 +36,7 @@ class LightEarTest {
     }
 
     @Test
-    void modulesAndLibrariesWithBeansStayInside() throws IOException {
+    void modulesAndLibrariesWithBeansStayInTheEar() throws IOException {
         try (ZipFile ear = new ZipFile(light.toFile())) {
             assertThat(ear.stream().map(ZipEntry::getName))
                     .containsExactlyInAnyOrder("mq-ejb.jar", "lib/users.jar", "lib/libraries.jar");
@@ -44,7 +44,7 @@ class LightEarTest {
     }
 
     @Test
-    void plainLibrariesAreFoundFromWhereTheEarIsUnpacked() throws IOException {
+    void extractedLibrariesAreLoadableFromUnpackedEar() throws IOException {
         Path referring =
                 Files.createDirectories(domain.resolve("applications/mq/lib")).resolve("libraries.jar");
         try (ZipFile ear = new ZipFile(light.toFile());

@@ -22,14 +22,14 @@ class RuntimeDirectoryTest {
     }
 
     @Test
-    void dataStaysWhereSomebodyHasPutTheRuntimeElsewhere() throws Exception {
+    void closeKeepsDataWhenRuntimeDirectoryIsASymlink() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.createSymbolicLink(data.resolve("runtime"), Files.createDirectory(directory.resolve("elsewhere")));
         openAndClose(data);
     }
 
     @Test
-    void dataStaysBelowAPathWithLettersBeyondAscii() throws Exception {
+    void closeKeepsDataWhenPathIsNotAscii() throws Exception {
         openAndClose(Files.createDirectory(directory.resolve("größe")));
     }
 }

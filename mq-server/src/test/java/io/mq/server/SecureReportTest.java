@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SecureReportTest {
 
     @Test
-    void pathStaysWhatItIsInJson() {
+    void pathIsEscapedInJson() {
         SecureReport report = new SecureReport("title").ca(Path.of("/a \"b\"\\c\n/ca.pem"));
 
         assertThat(report.json())
@@ -16,7 +16,7 @@ class SecureReportTest {
     }
 
     @Test
-    void passwordIsForPeopleAndItsHashForTheNode() {
+    void reportHasOnlyPasswordAndNodeFileHasOnlyHash() {
         Administrator administrator = new Administrator("admin", Administrator.newPassword(), "HASH");
 
         assertThat(new SecureReport("title").administrator(administrator).text())

@@ -24,13 +24,13 @@ class ServerCommandTest {
 
     @ParameterizedTest
     @MethodSource("settings")
-    void everySettingIsAnOptionThatHelpLists(Setting<?> setting) {
+    void helpListsAnOptionForEverySetting(Setting<?> setting) {
         assertThat(command.getUsageMessage().lines().map(String::strip))
                 .anyMatch(line -> line.startsWith(setting.option() + "="));
     }
 
     @Test
-    void optionGoesToTheApplicationAsTheSystemPropertyOfItsKey() {
+    void optionIsPassedToApplicationAsSystemProperty() {
         System.clearProperty("mq.limits.topics-max");
         try {
             settings.apply(command.parseArgs("--limits-topics-max=17"));
@@ -50,7 +50,7 @@ class ServerCommandTest {
         "--addr, --addr",
         "--data-dir=/srv more, more"
     })
-    void mistakeIsNamedInOneLineWithWhatIsNear(String arguments, String near) {
+    void usageErrorIsOneLineWithSuggestion(String arguments, String near) {
         StringWriter err = new StringWriter();
         command.setErr(new PrintWriter(err));
 

@@ -18,7 +18,7 @@ class ServiceUnitTest {
     private static final Path ANALYZER = Path.of("/usr/bin/systemd-analyze");
 
     @Test
-    void nodeIsStartedAgainUntilItCanRunUnlessAPersonIsNeeded() throws IOException {
+    void systemdRestartsNodeUnlessFailureNeedsAnOperator() throws IOException {
         String waitingForAPerson = Stream.of(
                         StartupFailure.BAD_CONFIGURATION,
                         StartupFailure.NEWER_DATA_FORMAT,
@@ -33,7 +33,7 @@ class ServiceUnitTest {
     }
 
     @Test
-    void systemdHasNothingToComplainOf() throws IOException, InterruptedException {
+    void unitFilePassesSystemdVerification() throws IOException, InterruptedException {
         assumeThat(ANALYZER).exists();
         assumeThat(Path.of("/usr/bin/java")).exists();
         Process analysis = new ProcessBuilder(ANALYZER.toString(), "verify", "--man=no", UNIT.toString())

@@ -61,7 +61,8 @@ final class ChannelCalls {
     private static final int REQUEST_BYTES_MAX = 256 << 10;
 
     /**
-     * The size limit of a response. Snapshot reads return at most 1 MiB, but a snapshot's list of pieces can be larger.
+     * The size limit of a response. A read of snapshot data returns at most 1 MiB, but the response that lists a
+     * snapshot's pieces can be much larger.
      */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
@@ -91,8 +92,9 @@ final class ChannelCalls {
     }
 
     /**
-     * Sends a request to a member. The future fails with an {@link IOException} if the member leaves the view, responds
-     * with an error, or times out. If the recipient is already outside the view, only the timeout detects its failure.
+     * Sends a request to a member. The future fails with an {@link IOException} if the member leaves the JGroups view,
+     * responds with an error, or times out. A request to a node that has already left the view is still sent, and fails
+     * after the timeout if that node is down.
      */
     CompletableFuture<byte[]> call(Address to, byte[] request, Duration timeout) {
         if (request.length > REQUEST_BYTES_MAX) {

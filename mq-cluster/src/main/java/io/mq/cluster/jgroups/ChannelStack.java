@@ -101,7 +101,8 @@ final class ChannelStack {
     }
 
     /**
-     * Substitutes this node's settings into the stack. System properties would not work when several nodes share a JVM.
+     * Replaces the placeholders in the stack's XML with this node's settings. JGroups could resolve them from system
+     * properties, but then several nodes in one JVM could not have different settings.
      */
     private static String filledIn(String stack, ClusterConfig config) {
         return stack.replace("${mq.cluster.host}", config.address().host())
@@ -117,7 +118,10 @@ final class ChannelStack {
                         .collect(Collectors.joining(",")));
     }
 
-    /** Enables TLS in code, so that no secrets appear in the stack's XML, which may be displayed. */
+    /**
+     * Enables TLS on the channel. This is done in code rather than in the stack's XML, because the XML may be displayed
+     * and must not contain secrets.
+     */
     private static void encrypt(JChannel channel, LiveCertificates certificates) throws IOException {
         TCP transport = channel.getProtocolStack().findProtocol(TCP.class);
         if (transport == null) {

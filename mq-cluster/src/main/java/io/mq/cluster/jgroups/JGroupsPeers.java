@@ -27,8 +27,8 @@ import org.jgroups.View;
 
 /**
  * Implements {@link Peers} with JGroups discovery and failure detection. Nodes introduce themselves by exchanging their
- * {@link NodeInfo}, on first contact and whenever that information changes. The first byte of a request tells whether
- * it is an introduction or must be passed to the handler.
+ * {@link NodeInfo}, on first contact and whenever that information changes. The first byte of a request marks it as
+ * either an introduction, which this class handles, or an ordinary request, which goes to the handler.
  *
  * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it.
  */
@@ -46,7 +46,10 @@ public final class JGroupsPeers implements Peers {
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
     private static final long STOP_SECONDS = 2;
 
-    /** The timeout of a forwarded proposal. A node that takes longer to respond is no longer the leader. */
+    /**
+     * How long to wait for the leader's response to a forwarded proposal. A node that takes longer is assumed to have
+     * lost leadership.
+     */
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
 
     private final Handler handler;
@@ -58,7 +61,10 @@ public final class JGroupsPeers implements Peers {
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
 
-    /** The last address of each node that has left the view, by node id. Such a node may still be running. */
+    /**
+     * The last known address of each node that has left the JGroups view, by node id. Such a node may still be a Raft
+     * leader, so proposals are still forwarded to it.
+     */
     private final Map<String, Address> lost = new ConcurrentHashMap<>();
 
     /** The reason why this node must leave the cluster, or null. */
@@ -98,7 +104,10 @@ public final class JGroupsPeers implements Peers {
         }
     }
 
-    /** Fails if another node has this node id. Waits until all members have identified themselves or timed out. */
+    /**
+     * Fails if another node already uses this node's id. To find out, waits until every member has sent its node
+     * information or has timed out.
+     */
     private void requireOwnName() {
         introduceTo(view).join();
         isConnected = true;
@@ -216,9 +225,11 @@ public final class JGroupsPeers implements Peers {
     }
 
     /**
-     * Responds to a node whose version is too old. The response is empty, which makes version 0.2.0 log that it must be
-     * updated. Before responding, this node sends its own node information. Otherwise an old node that has data would
-     * know no other node, and would form its own cluster.
+     * Responds to an introduction from a node whose mq version is too old for the cluster. The response is empty, which
+     * makes a 0.2.0 node log that it must be updated.
+     *
+     * <p>This node first introduces itself in a separate request. Otherwise the old node would believe that it is alone
+     * and, if it has data, would form its own cluster.
      */
     private byte[] answerTooOld(Address member) {
         introduceTo(List.of(member)).join();

@@ -20,8 +20,8 @@ import org.jgroups.util.DefaultSocketFactory;
 final class MixedSockets extends DefaultSocketFactory {
 
     /**
-     * How long to wait for a connection's first byte. The wait blocks a JGroups thread, but JGroups itself blocks that
-     * thread equally long while it waits for a new peer's address.
+     * How long to wait for the first byte of a new connection. The wait blocks a JGroups thread. That is acceptable,
+     * because JGroups itself waits just as long on that thread for a new peer to send its address.
      */
     private static final int SILENCE_MILLIS_MAX = 2_000;
 

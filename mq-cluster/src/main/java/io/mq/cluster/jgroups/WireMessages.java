@@ -22,7 +22,10 @@ import org.jgroups.util.SizeStreamable;
  */
 final class WireMessages extends MessageFactory {
 
-    /** The size limit of a received message. Larger messages are always sent in fragments of at most 60 KiB. */
+    /**
+     * The size limit of a received message. Valid traffic stays far below it, because JGroups splits large messages
+     * into fragments of at most 60 KiB.
+     */
     private static final int BYTES_MAX = 1 << 20;
 
     private WireMessages() {}

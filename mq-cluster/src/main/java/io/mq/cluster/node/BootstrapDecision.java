@@ -9,11 +9,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a node without a cluster forms a cluster, joins one, or waits.
+ * Decides whether a node that belongs to no cluster yet forms a cluster, joins a cluster, or waits.
  *
- * <p>One node forms the cluster and all others join it, so any start order results in a single cluster. A node that has
- * lost its data cannot form a second cluster, because an empty cluster is formed only if all seeds are reachable and
- * none has data. With DNS discovery, the configured number of nodes takes the place of the seeds.
+ * <p>Exactly one node forms the cluster and the other nodes join it, whatever the order in which they start. A node
+ * without data forms a cluster only if all seed nodes are reachable and none of them has data. This rule keeps a node
+ * that has lost its disk from forming a second cluster. DNS discovery has no list of seeds, so it requires the
+ * configured number of nodes to be reachable instead.
  */
 sealed interface BootstrapDecision {
 

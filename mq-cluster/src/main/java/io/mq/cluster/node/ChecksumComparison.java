@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * The result of comparing this replica's {@linkplain io.mq.core.state.AppliedChecksum checksums} with those of the
  * other replicas.
  *
- * @param index for a mismatch, the lowest log index at which it was seen; for a match, the highest index that all
- *     agreeing replicas have confirmed
+ * @param index the log index that the result refers to. For a mismatch, this is the lowest index with different
+ *     checksums. For a match, it is the index up to which all matching replicas were compared.
  * @param differing the nodes whose replicas differ from this replica
  */
 record ChecksumComparison(Kind kind, long index, Set<String> differing) {
@@ -40,8 +40,8 @@ record ChecksumComparison(Kind kind, long index, Set<String> differing) {
         others.forEach(
                 (node, samples) -> firstDifference(own, samples).ifPresent(index -> differences.put(node, index)));
         Set<String> differing = differences.keySet();
-        // Ignore checksums from before the first mismatch. A match there does not show which side of the mismatch a
-        // replica is on.
+        // Count only matches at or after the first mismatch. Before that index all replicas still agreed, so an earlier
+        // match does not show that a replica agrees with this replica now.
         long from = differences.values().stream().min(Long::compare).orElse(0L);
         List<Long> agreements = agreements(
                 own.tailMap(from, true),
@@ -64,8 +64,8 @@ record ChecksumComparison(Kind kind, long index, Set<String> differing) {
     }
 
     /**
-     * For each of the other replicas that never differs from {@code one}, returns the highest log index at which both
-     * have a checksum.
+     * Finds the replicas in {@code others} whose checksums match {@code one}. For each such replica, returns the
+     * highest log index at which it could be compared with {@code one}.
      */
     private static List<Long> agreements(NavigableMap<Long, Long> one, Collection<NavigableMap<Long, Long>> others) {
         return others.stream()

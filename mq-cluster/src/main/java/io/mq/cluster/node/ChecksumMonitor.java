@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Compares this node's replica of a shard with the other replicas after each checkpoint. Each replica decides only
- * whether it has diverged itself. A divergence is remembered across restarts until a majority matches this replica
- * again, for example after a snapshot.
+ * Detects whether this node's replica of a shard has diverged, by comparing its checksums with those of the other
+ * replicas after each checkpoint. A node only ever marks its own replica as diverged. The mark survives restarts, and
+ * is cleared when the replica matches a majority again, for example after installing a snapshot.
  *
  * <p>Confined to one thread, and never blocks on another node. Any thread may read the results.
  */
@@ -32,8 +32,8 @@ final class ChecksumMonitor {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How many times a mismatch with no majority on either side is rechecked before it is reported. The replica that
-     * would break the tie may be just one entry behind.
+     * How many times to repeat the comparison before reporting a dispute, which is a mismatch where no checksum has a
+     * majority. A retry often settles it, because the replica that breaks the tie may just be one entry behind.
      */
     private static final int DISPUTE_RETRIES = 12;
 
@@ -108,7 +108,8 @@ final class ChecksumMonitor {
                     .filter(node ->
                             replicas.contains(node.peerId()) && !node.peerId().equals(self.peerId()))
                     .toList());
-            // Try again later if no request was sent. Just after startup, the other nodes may not be in the view yet.
+            // If no node was asked, leave the checkpoint marked as not compared, so that the next step tries again.
+            // This happens just after startup, before the other nodes have been discovered.
             comparedCheckpoint = answers.isEmpty() ? comparedCheckpoint : checkpoint;
         }
         if (!answers.isEmpty() && answers.values().stream().allMatch(CompletableFuture::isDone)) {
@@ -125,7 +126,8 @@ final class ChecksumMonitor {
 
     private void ask(List<NodeInfo> others) {
         own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
-        // A replica records checksums only once the feature level guarantees that all nodes support this request.
+        // Ask only if this replica has checksums. It records them only from the feature level at which all nodes
+        // understand AskChecksums, so older nodes never receive the request.
         if (!own.isEmpty()) {
             byte[] request = new NodeRequest.AskChecksums(shard).encoded();
             others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));
@@ -192,14 +194,17 @@ final class ChecksumMonitor {
     }
 
     /**
-     * Describes a mismatch in which neither side has a majority. Both sides keep running, because excluding both would
-     * stop the shard.
+     * Returns the problem description if the replicas differ and no checksum has a majority. It is then unknown which
+     * replicas are wrong. They all keep running, because excluding them all would stop the shard.
      */
     Optional<String> dispute() {
         return dispute;
     }
 
-    /** Returns the log index at which this replica has diverged or has an undecided mismatch, or 0 if there is none. */
+    /**
+     * Returns the log index at which this replica's checksum mismatch (a divergence or a dispute) was found, or 0 if
+     * there is no mismatch.
+     */
     long mismatchIndex() {
         return dispute.isPresent() ? disputedIndex : divergedIndex;
     }

@@ -151,7 +151,8 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                             && !next.members().contains(nodeId),
                     "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
             for (String replica : new TreeSet<>(replicas.values())) {
-                // Best effort. A node that misses this notification detects its removal by polling.
+                // Notify the removed node, without waiting for a response. If the notification is lost, the node's
+                // RemovalDetector finds out by polling.
                 var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), TIMEOUT);
             }
             return after.description();

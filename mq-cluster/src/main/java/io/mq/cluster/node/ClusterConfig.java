@@ -48,7 +48,8 @@ public record ClusterConfig(
     /**
      * Reads the cluster settings. Returns empty for a single node.
      *
-     * @throws StartupException if other nodes could not reach the client addresses, or TLS is misconfigured
+     * @throws StartupException if this node's gRPC or HTTP address would be unreachable for other nodes, or TLS is
+     *     misconfigured
      */
     public static Optional<ClusterConfig> from(Configuration configuration) {
         return configuration.get(ClusterSettings.ADDR).map(address -> from(configuration, address));
@@ -110,8 +111,8 @@ public record ClusterConfig(
             return new HostAndPort(address.host(), given.port());
         }
         if (!configuration.isGiven(setting) && address.isLoopback()) {
-            // By default the server listens on every loopback address, so it is also reachable at the host of this
-            // node's cluster address.
+            // The setting has its default, so the server listens on all loopback addresses. The cluster address is a
+            // loopback address too, so announce its host.
             return new HostAndPort(address.host(), given.port());
         }
         if (given.isLoopback() && !address.isLoopback()) {

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A node's cluster maintenance task, which runs several times a second and after each change. It forms or joins a
- * cluster and maintains the node's replicas. On the cluster coordinator, it also proposes leaders and voters.
+ * A node's cluster maintenance task, which runs several times a second and whenever the cluster changes. It forms or
+ * joins a cluster and maintains the node's replicas. On the cluster coordinator, it also proposes leaders and voters.
  *
  * <p>Confined to one thread, except for the status methods.
  */
@@ -205,7 +205,8 @@ final class ClusterMaintenance {
             become(current.with(Standing.MEMBER));
         }
         welcome(members);
-        // Exclude removed nodes. Such a node may still be in the view, but would not act as cluster coordinator.
+        // Consider only nodes that hold a replica. A removed node may still be first in the JGroups view. It would then
+        // count as the cluster coordinator, but do none of the coordinator's work.
         List<NodeInfo> counted = members.stream()
                 .filter(node -> open.values().stream()
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
@@ -215,7 +216,10 @@ final class ClusterMaintenance {
         voters.step(self.nodeId(), counted, open);
     }
 
-    /** Returns the shards that this node has joined but in which it knows no leader or finds no local replica. */
+    /**
+     * Returns the shards from which this node may have been removed. These are shards that it has joined, but where it
+     * now knows no leader or is no longer a running replica.
+     */
     private Set<String> unheard(Map<String, ShardStatus> open, boolean isMember) {
         return shards.stream()
                 .map(ReplicaMaintenance::shard)
@@ -243,7 +247,7 @@ final class ClusterMaintenance {
         seen = there;
     }
 
-    /** Opens Ratis connections to the nodes whose votes this node may need. */
+    /** Opens Ratis connections to the other nodes in advance, so that an election does not have to wait for them. */
     private void connect(List<NodeInfo> counted) throws IOException {
         Set<String> there = othersOf(counted);
         connected.retainAll(there);

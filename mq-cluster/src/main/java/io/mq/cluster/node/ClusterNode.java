@@ -88,8 +88,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
     /**
-     * Null until this node has connected to the other nodes. The three fields below are set at the same stage of
-     * startup.
+     * Null until this node has connected to the other nodes during startup. The three fields below are also null until
+     * that stage.
      */
     private volatile Peers peers;
 
@@ -183,7 +183,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 config.replicationFactor(),
                 new Self());
         proposals = new ForwardedProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
-        // Connect before starting Ratis, because a node with a duplicate node id must not vote.
+        // Connect to the other nodes before starting Ratis. Connecting detects a duplicate node id, and a node with a
+        // duplicate id must never vote.
         Peers connected = connect();
         peers = connected;
         try {
@@ -413,8 +414,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
         if (current == null) {
             return false;
         }
-        // Also check nodes that are still joining. If the cluster began to use a feature that such a node lacks, the
-        // node would be rejected.
+        // Check every reachable node, including nodes that are still joining. Otherwise the cluster could start using a
+        // feature that a joining node lacks, and would then have to reject that node.
         if (!current.present().stream().allMatch(predicate)) {
             return false;
         }

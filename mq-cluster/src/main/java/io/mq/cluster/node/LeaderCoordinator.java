@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Places shard leaders on behalf of the cluster coordinator. Nominates a new leader for a shard whose leader is
- * unreachable, draining or unhealthy. Acts only while this node is the coordinator (first in the JGroups view) and a
- * majority of the shard's voters is reachable.
+ * Decides which node should lead each shard. Nominates a new leader when the current leader is unreachable, draining or
+ * unhealthy. Does nothing unless this node is the cluster coordinator (the first node in the JGroups view). Skips a
+ * shard unless a majority of its voters is reachable.
  *
  * <p>A nomination is only a request, and Raft still decides the election. Two coordinators on opposite sides of a
  * network partition are therefore harmless.
@@ -36,9 +36,9 @@ final class LeaderCoordinator {
     private static final Duration HANDOVER_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * The minimum time between elections that the coordinator triggers in one shard. Two nodes that can reach a third
-     * node but not each other may both act as coordinator. Without this interval, each would keep deposing the leader
-     * that the other has chosen.
+     * The minimum time between two elections that the coordinator triggers in the same shard. If nodes A and B can both
+     * reach node C but not each other, both may act as coordinator. Without this interval, A and B would keep deposing
+     * each other's choice of leader.
      */
     private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
 
@@ -145,8 +145,8 @@ final class LeaderCoordinator {
     }
 
     /**
-     * Asks the voter with the most up-to-date log to start an election, since all others can vote for it. Does nothing
-     * if that voter is unhealthy.
+     * Replaces an unreachable leader. Asks the voter with the most up-to-date log to start an election, because Raft
+     * allows every other voter to vote for it. Does nothing if that voter is unhealthy.
      */
     private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, Asked past) {
         long now = nanoClock.getAsLong();

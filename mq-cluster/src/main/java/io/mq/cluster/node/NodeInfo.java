@@ -47,8 +47,8 @@ public record NodeInfo(
     }
 
     /**
-     * Returns whether the node is eligible to lead. A leader with a full disk would block publishes, and a leader that
-     * is behind would block reads.
+     * Returns whether the node is eligible to lead, which means that it is healthy and not draining. An unhealthy
+     * leader would block clients: a full disk blocks publishes, and a replica that is behind blocks reads.
      */
     boolean mayLead() {
         return !isDraining && isFit;
@@ -143,7 +143,7 @@ public record NodeInfo(
         int knownLevel = levelFrom(in);
         int reachedLevel = levelFrom(in);
         Set<Long> masterKeys = masterKeysFrom(in);
-        // Older versions do not send the TLS flag, and are contacted without TLS.
+        // Older versions do not send the TLS flag. Treat a missing flag as "no TLS".
         boolean takesTls = in.available() > 0 && in.readBoolean();
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls),
@@ -160,7 +160,7 @@ public record NodeInfo(
                 masterKeys);
     }
 
-    /** Reads a feature level. Nodes that support only the first level do not send this field. */
+    /** Reads a feature level. Old nodes do not send this field, so a missing field means the first level. */
     private static int levelFrom(DataInputStream in) throws IOException {
         return in.available() == 0 ? FeatureLevels.FIRST : in.readInt();
     }

@@ -23,7 +23,8 @@ sealed interface NodeRequest {
     }
 
     /**
-     * Asks a shard's leader to add the sender as a replica. Other nodes respond with an error. The response is empty.
+     * Asks a shard's leader to add the sender as a replica. The response is empty, or an error if the recipient is not
+     * the leader.
      */
     record Join(String shard, String peerId, String raftAddress) implements NodeRequest {
 
@@ -36,7 +37,10 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Asks a replica to start an election, because the shard's leader is gone or unfit. The response is empty. */
+    /**
+     * Asks a replica to start an election, because the shard's leader is unreachable or unhealthy. The response is
+     * empty.
+     */
     record StartElection(String shard, String formerLeader) implements NodeRequest {
 
         @Override
@@ -57,7 +61,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Reads a byte range from one of the pieces that an open snapshot consists of. The response contains the bytes. */
+    /** Reads a byte range from one piece of an open snapshot. The response contains the bytes. */
     record ReadSnapshot(String shard, long snapshot, int piece, long offset, int bytesMax) implements NodeRequest {
 
         @Override

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  * The state of the cluster, assembled from the nodes' responses. If nodes disagree about a shard, the response with the
  * highest term wins. Within a term, the leader's response wins.
  *
- * @param present the reachable nodes; the first that holds a replica is the cluster coordinator
+ * @param present the reachable nodes, in the order of the JGroups view. The cluster coordinator is the first of these
+ *     nodes that holds a replica.
  * @param states the state of each node that responded
  */
 record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, NodeState> states) {
@@ -90,8 +91,8 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
     }
 
     /**
-     * Returns whether the shard would still have a majority without {@code peerId}, if it had {@code votersThen}
-     * voters. Only voters that responded count towards the majority.
+     * Returns whether the shard keeps a majority without the replica {@code peerId}. That is the case if the other
+     * voters that responded are more than half of {@code votersThen}, the number of voters after the planned change.
      */
     boolean canAgreeWithout(String shard, String peerId, int votersThen) {
         long answering = states.keySet().stream()

@@ -65,8 +65,8 @@ public interface Peers extends Closeable {
      * Forwards a proposal to a node. Proposals to the same node arrive in order, and this method blocks under
      * back-pressure. The future fails if the node leaves the view or does not respond in time.
      *
-     * <p>The proposal is sent even if the node has already left the view, because Raft, not the view, determines the
-     * leader.
+     * <p>A node that has already left the JGroups view may still be the Raft leader, so the proposal is sent to such a
+     * node too.
      */
     CompletableFuture<byte[]> propose(String nodeId, byte[] proposal);
 }

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Detects that this node was removed from the cluster while it was unreachable. No leader contacts a removed node, so
- * this node polls the other nodes whenever one of its shards has no known leader. Confined to one thread.
+ * Detects that this node was removed from the cluster while it was unreachable. Leaders do not contact a removed node,
+ * so all that the node notices is that its shards have no leader. Whenever a shard has no known leader, this class
+ * therefore asks the other nodes whether this node is still a member. Confined to one thread.
  */
 final class RemovalDetector {
 
@@ -21,7 +22,7 @@ final class RemovalDetector {
 
     private long askedNanos;
 
-    /** Set by the threads that deliver responses. */
+    /** Whether another node has confirmed the removal. Volatile, because responses arrive on other threads. */
     private volatile boolean isRemoved;
 
     RemovalDetector(Peers peers, LongSupplier nanoClock) {
@@ -33,7 +34,7 @@ final class RemovalDetector {
     /**
      * Polls the other nodes if a poll is due. The result appears later in {@link #isRemoved}.
      *
-     * @param unheard the shards that this node has joined but in which it knows no leader
+     * @param unheard the joined shards whose leader this node does not know
      */
     void step(NodeInfo self, List<NodeInfo> members, Set<String> unheard) {
         long now = nanoClock.getAsLong();
@@ -56,8 +57,8 @@ final class RemovalDetector {
     }
 
     /**
-     * Returns whether a response proves that this node was removed. Only a leader with a committed configuration is
-     * trusted, because an uncommitted change may still be undone.
+     * Returns whether another node's response proves that this node was removed. The responding node must lead the
+     * shard, and its Raft configuration must be committed, because an uncommitted removal may still be undone.
      */
     private static boolean saysRemoved(byte[] answer, String peerId, Set<String> unheard) {
         try {

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The maintenance task for this node's replica of one shard. Creates the replica, has it added to the Raft group,
- * checks its health and tracks the leader.
+ * The maintenance task for this node's replica of one shard. Creates the replica, asks the leader to add it to the Raft
+ * group, checks its health and tracks the leader.
  *
  * <p>Confined to one thread, except for the status methods.
  */
@@ -58,18 +58,21 @@ final class ReplicaMaintenance {
     /** The addresses of all members seen since startup, by peer id. */
     private final Map<String, NodeAddresses> met = new HashMap<>();
 
-    /** The start of the wait for a promotion to voter to take effect. Keeps advancing while no promotion is pending. */
+    /**
+     * The last time at which this replica was not waiting for a promotion to voter to take effect. The duration of such
+     * a wait is measured from here.
+     */
     private long votingNanos;
 
-    /** The latest term whose leader was in the JGroups view. */
+    /** The latest Raft term in which this node saw the shard's leader in the JGroups view. */
     private long seenTerm = -1;
 
     /** The time at which the leader of {@link #seenTerm} left the view. Empty while that leader is in the view. */
     private OptionalLong lostNanos = OptionalLong.empty();
 
     /**
-     * Whether this replica has caught up at least once since startup. The node is not ready until then, so a rolling
-     * restart does not stop the next node too early.
+     * Whether this replica has caught up with the leader at least once since startup. Until then the node reports that
+     * it is not ready, which keeps a rolling restart from stopping the next node too early.
      */
     private boolean isUpToDate;
 
@@ -95,7 +98,9 @@ final class ReplicaMaintenance {
         return components.shard();
     }
 
-    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
+    /**
+     * Returns whether this node has a replica of the shard, even if the leader has not added it to the Raft group yet.
+     */
     boolean isHere() {
         return components.replica().isHere();
     }
@@ -120,8 +125,8 @@ final class ReplicaMaintenance {
      * @return the shard's status as this replica sees it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
-        // If the replica is stalled and its log is still open, do not reopen the log. Reopening first closes the log,
-        // which blocks until all committed entries are applied.
+        // Do not reopen the open log of a stalled replica. Closing the log waits until all committed entries are
+        // applied, so it would hang.
         if (!isStalled || !components.replica().isOpen()) {
             reopenWhereDue();
         }
@@ -152,7 +157,7 @@ final class ReplicaMaintenance {
 
     private Optional<String> whyStalled() throws IOException {
         Progress progress = components.replica().progress();
-        // No entries are applied while a snapshot is being fetched, which is not a stall.
+        // A replica applies no entries while it fetches a snapshot, so do not report that as a stall.
         if (!stall.isStalled(progress) || isBehind()) {
             return Optional.empty();
         }
@@ -164,11 +169,12 @@ final class ReplicaMaintenance {
     }
 
     /**
-     * Makes an unhealthy leader give up leadership by asking a healthy, caught-up voter to start an election.
+     * Gives up leadership because this replica is unhealthy. Does so by asking a healthy, caught-up voter to start an
+     * election.
      *
-     * <p>A leadership transfer would not work, because Ratis requires the leader to have applied the first entry of its
-     * term, which a stalled leader never does. A leader that merely steps down usually wins again, because its election
-     * timer expires before those of its followers.
+     * <p>The two obvious alternatives do not work. Ratis transfers leadership only after the leader has applied the
+     * first entry of its term, and a stalled leader may never apply it. A leader that just steps down is usually
+     * re-elected, because its election timer expires first.
      */
     private void askForSuccessor(NodeInfo self, List<NodeInfo> members, ShardStatus status) {
         successor(members, status)
@@ -186,8 +192,8 @@ final class ReplicaMaintenance {
     }
 
     /**
-     * Returns whether this replica won an election although it has diverged. Such a leader serves no clients, unless it
-     * is the only voter.
+     * Returns whether this replica is the Raft leader but must not serve clients, because its state has diverged from
+     * the other replicas. A shard's only voter is exempt.
      */
     private boolean isBarredLeader(ShardStatus status) {
         return status.isLeading()
@@ -260,10 +266,11 @@ final class ReplicaMaintenance {
     }
 
     /**
-     * Returns the leader's addresses, or empty if the leader appears to have failed. A leader outside the JGroups view
-     * still counts as alive if, since leaving the view, it has won an election or contacted this replica. The view
-     * alone is not proof of a failure: it is defined by the cluster coordinator, which may be the only node that has
-     * lost contact with the leader.
+     * Returns the leader's addresses, or empty if the leader appears to have failed.
+     *
+     * <p>A leader that has left the JGroups view has not necessarily failed. The cluster coordinator defines the view,
+     * and may be the only node that cannot reach the leader. The leader therefore still counts as alive if it has won
+     * an election or contacted this replica since it left the view.
      */
     private Optional<NodeAddresses> addressesOf(String leader, long itsTerm, List<NodeInfo> members)
             throws IOException {

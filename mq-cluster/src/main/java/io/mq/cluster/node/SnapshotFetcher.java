@@ -32,7 +32,7 @@ final class SnapshotFetcher {
 
     private static final int REQUEST_BYTES = 1 << 20;
 
-    /** The timeout for opening a snapshot, which includes a checkpoint on the sending node. */
+    /** The timeout for opening a snapshot. It is long because the sending node first takes a checkpoint. */
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -40,8 +40,9 @@ final class SnapshotFetcher {
     private static final int ATTEMPTS = 3;
 
     /**
-     * Delays the report of a failed fetch. After a failure, the leader immediately asks for another fetch. Without the
-     * delay, fetches from an unreachable node would repeat in a tight loop.
+     * How long to wait before reporting that a fetch has failed. The leader reacts to a failure by immediately
+     * requesting another fetch, so without this pause the fetches from an unreachable node would repeat in a tight
+     * loop.
      */
     static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
@@ -59,7 +60,7 @@ final class SnapshotFetcher {
     private final AtomicLong bytesReceived = new AtomicLong();
     private final AtomicInteger pending = new AtomicInteger();
 
-    /** @param peers not called before the first fetch */
+    /** @param peers supplies the connection to the other nodes; not called before the first fetch */
     SnapshotFetcher(
             Supplier<Peers> peers,
             String shard,
@@ -81,8 +82,8 @@ final class SnapshotFetcher {
      * @param threads the executor that runs the fetches of all shards, one at a time
      */
     CompletableFuture<LogPosition> fetch(String nodeId, Replica replica, Executor threads) {
-        // Count the fetch as soon as it is queued, because the count prevents the Raft log from being reopened. A log
-        // that was reopened in the meantime would not learn of the fetched snapshot.
+        // Make isFetching() true as soon as the fetch is queued, because that keeps the maintenance task from reopening
+        // the Raft log. A reopened log would never receive the result of this fetch.
         pending.incrementAndGet();
         return CompletableFuture.completedFuture(nodeId)
                 .thenApplyAsync(node -> fetchCounted(node, replica), threads)

@@ -22,9 +22,9 @@ final class SnapshotServer implements Closeable {
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
     /**
-     * How long a snapshot stays open after the fetching follower has released it. While a snapshot is open, the Raft
-     * log keeps the entries that follow the snapshot. The delay gives Ratis time to learn that the follower has
-     * installed the snapshot.
+     * How long a snapshot stays open after the follower has released it. An open snapshot keeps the Raft log from
+     * purging the later entries, which the follower needs next. The delay protects those entries until Ratis has
+     * learned that the follower installed the snapshot.
      */
     private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
 

@@ -29,19 +29,22 @@ final class VoterCoordinator {
     private static final Logger LOG = System.getLogger(VoterCoordinator.class.getName());
 
     /**
-     * How long a voter may be absent before it is replaced. This allows for a reboot. A longer wait gains nothing,
-     * because changing voters moves no data.
+     * How long a voter may be unreachable before an observer replaces it. This is enough time for a reboot. There is no
+     * reason to wait longer: observers already have all data, so a replacement is cheap.
      */
     static final Duration GONE_AFTER = Duration.ofSeconds(30);
 
-    /** The minimum time between voter change requests. By then the previous change has finished or failed. */
+    /**
+     * The minimum time between two requests to change voters. It is long enough for the earlier change to finish or
+     * fail.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final int replicationFactor;
     private final Peers peers;
     private final LongSupplier nanoClock;
 
-    /** The time since which each absent replica has been unreachable, by peer id. */
+    /** When each unreachable replica was first found to be unreachable, by peer id. */
     private final Map<String, Long> missing = new HashMap<>();
 
     private long askedNanos;

@@ -20,10 +20,11 @@ import java.util.TreeSet;
  * Distributes shard leaders over the nodes as evenly as the replica placement allows. An eligible leader is moved only
  * if that improves the balance. Once all nominations have taken effect, another run yields no further nominations.
  *
- * <p>The algorithm looks for chains of moves. A move passes the leadership of one shard to another node with a replica
- * of that shard. The distribution is optimal when no chain runs from any node to a node that leads at least two fewer
- * shards. See Harvey, Ladner, Lovász and Tamir, "Semi-matchings for bipartite graphs and load balancing", Journal of
- * Algorithms 59 (2006).
+ * <p>A move passes the leadership of one shard to another voter of that shard, and the algorithm looks for chains of
+ * moves. For example, node A leads three shards and node C leads one, but C is not a voter in any of A's shards. A can
+ * then pass a shard to B, while B passes another shard to C. A chain improves the balance if its first node leads at
+ * least two more shards than its last node. The distribution is optimal when there is no such chain. See Harvey,
+ * Ladner, Lovász and Tamir, "Semi-matchings for bipartite graphs and load balancing", Journal of Algorithms 59 (2006).
  */
 public final class LeaderPlacement {
 
@@ -99,13 +100,14 @@ public final class LeaderPlacement {
      */
     private void evenOut() {
         while (nodes.stream().anyMatch(this::relieve)) {
-            // After each move, check all nodes again, because the move may have opened a new chain.
+            // The loop condition does the work. After each move it starts over with all nodes, because one move can
+            // make another move possible.
         }
     }
 
     /**
-     * Finds the shortest chain of moves from the given node to one that leads at least two fewer shards, and applies
-     * it. Returns false if there is no such chain.
+     * Takes one leadership away from the node {@code loaded}, using the shortest chain of moves. The chain must end at
+     * a node that leads at least two fewer shards than {@code loaded}. Returns false if there is no such chain.
      */
     private boolean relieve(String loaded) {
         Map<String, Nomination> reachedBy = new HashMap<>();

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 public final class VoterPlacement {
 
     /**
-     * A voter role is moved from one node to another only if the first node votes in at least this many more shards.
-     * With a difference of one, the role would move back and forth forever.
+     * The smallest imbalance that is corrected: one node must be a voter in this many more shards than another node.
+     * Correcting a difference of one would only reverse it, so the two nodes would swap roles forever.
      */
     private static final int UNEVEN = 2;
 
@@ -112,8 +112,8 @@ public final class VoterPlacement {
     }
 
     /**
-     * Returns the single move of a voter role between nodes that improves the balance most. Repeated calls converge,
-     * because each move reduces the sum of the squared loads.
+     * Returns the swap of a voter and an observer that improves the balance most. A node's load is the number of shards
+     * in which it votes. Each swap reduces the sum of the squared loads, so repeated calls converge.
      */
     private Optional<VoterChange> evenOut() {
         Optional<VoterChange> best = Optional.empty();

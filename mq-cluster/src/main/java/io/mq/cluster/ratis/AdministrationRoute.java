@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Forwards only the commands of administrative calls to the leader. Used in a single-shard cluster, where a follower
- * serves administrative calls itself and so must propose their commands. Other client calls are forwarded to the leader
- * as whole calls, and need no proposal route.
+ * The proposal route of a single-shard cluster, which forwards only administrative commands to the leader. In such a
+ * cluster, a follower proxies most client calls to the leader, so it never proposes their commands. It serves
+ * administrative calls itself, however, and needs this route to get their commands into the Raft log.
  */
 public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
 

@@ -16,9 +16,9 @@ import org.apache.ratis.statemachine.StateMachineStorage;
  * Presents mq's checkpoints to Ratis as snapshots without files. The same instance is used when a shard's Raft log is
  * reopened.
  *
- * <p>Ratis learns of a checkpoint only at the moments when Ratis expects a new snapshot: when it opens the log, takes a
- * snapshot, or has installed a snapshot. The snapshot is therefore never ahead of the applied index, and Ratis never
- * purges an unapplied entry.
+ * <p>A new checkpoint is not reported to Ratis right away. It is reported only when Ratis opens the log, takes a
+ * snapshot, or has installed a snapshot. This keeps the reported position from getting ahead of the applied index,
+ * which would let Ratis purge entries that have not been applied.
  *
  * <p>Thread-safe.
  */
@@ -30,7 +30,7 @@ final class CheckpointPosition implements StateMachineStorage {
     /** The position of the newest checkpoint on disk. Guarded by {@code this}, as is {@link #purgeIndexMax}. */
     private TermIndex durable = NONE;
 
-    /** Followers still need the entries after this index. */
+    /** The highest index that may be purged. Followers still need the later entries. */
     private long purgeIndexMax = RaftLog.INVALID_LOG_INDEX;
 
     /** The position that is reported to Ratis as the latest snapshot. */
@@ -74,9 +74,11 @@ final class CheckpointPosition implements StateMachineStorage {
     }
 
     /**
-     * Advances the snapshot position that is reported to Ratis, up to the last entry that may be purged. Ignores a
-     * checkpoint that is ahead of the applied index: that checkpoint was fetched from a leader, and Ratis has yet to
-     * install it. The position never moves backwards, because Ratis would then close the log.
+     * Reports the last entry that may be purged to Ratis as the new snapshot position.
+     *
+     * <p>Does nothing if the checkpoint is ahead of the applied index, because such a checkpoint was fetched from a
+     * leader and Ratis has not installed it yet. Also does nothing if the position would move backwards, because Ratis
+     * would then close the log.
      *
      * @param terms looks up the term of an applied entry
      * @return the index up to which Ratis may purge, or {@link RaftLog#INVALID_LOG_INDEX} to purge nothing
@@ -103,12 +105,12 @@ final class CheckpointPosition implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) {
-        // Checkpoints are stored outside the Ratis directory.
+        // Nothing to initialize, because checkpoints are stored outside the Ratis directory.
     }
 
     @Override
     public void format() {
-        // Checkpoints are stored outside the Ratis directory.
+        // Nothing to format, because checkpoints are stored outside the Ratis directory.
     }
 
     @Override

@@ -37,8 +37,8 @@ final class EntryContents implements StateMachine.DataApi {
     private static final long CLOSE_SECONDS_MAX = 10;
 
     /**
-     * How long to wait for a purge, since Ratis does not report its completion. A slower purge is noticed after the
-     * next checkpoint.
+     * How long to give Ratis to purge its log before the contents of the purged entries are released. Ratis does not
+     * report when a purge has finished. If the purge takes longer, the contents are released after the next checkpoint.
      */
     private static final long PURGE_MILLIS = 100;
 
@@ -72,7 +72,7 @@ final class EntryContents implements StateMachine.DataApi {
         return large;
     }
 
-    /** Returns the proposed bytes of an entry that is in the log. */
+    /** Returns the content of a log entry as it was proposed, wherever that content is stored. */
     ByteString of(LogEntryProto entry) throws IOException {
         if (!Payloads.isSeparate(entry)) {
             return large.content(entry);
@@ -98,8 +98,9 @@ final class EntryContents implements StateMachine.DataApi {
     /**
      * {@inheritDoc}
      *
-     * <p>Throws instead of returning a failed future, which would make Ratis close the log. A read can fail for
-     * harmless reasons: the entry was just purged, or the thread was interrupted because this replica lost leadership.
+     * <p>Reports a failure by throwing, because a failed future would make Ratis close the log. The log must stay open,
+     * since a read can fail for harmless reasons: the entry was just purged, or the thread was interrupted because this
+     * replica lost leadership.
      *
      * @param transaction holds the payload until the entry is applied; may be null
      */

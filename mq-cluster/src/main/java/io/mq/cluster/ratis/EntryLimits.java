@@ -10,9 +10,10 @@ import org.apache.ratis.util.SizeInBytes;
 /**
  * Configures every Ratis limit on the size of a log entry.
  *
- * <p>Entries from other nodes and entries already on disk may exceed this node's settings. Limits that cost no memory
- * therefore allow the largest message that any configuration permits. The limit on entries in segment files is lower,
- * because Ratis allocates a buffer of that size for each log. Larger entries go to {@link LargeEntries}.
+ * <p>This node must accept entries that are larger than its own settings allow, because they may come from another node
+ * or already be on disk. Most Ratis limits are mere thresholds, so they are set to fit the largest message that any mq
+ * configuration permits. The exception is the limit for entries in segment files. It is kept lower, because Ratis
+ * allocates a buffer of that size for each log. Entries above it are stored in {@link LargeEntries}.
  */
 final class EntryLimits {
 
@@ -40,7 +41,8 @@ final class EntryLimits {
     static void set(RaftProperties properties, int permitted, int stored) {
         int fileEntry = Math.max(
                 Math.max(FILE_ENTRY_BYTES_MIN, stored), Math.min(permitted, FILE_ENTRY_BYTES_MAX) + OVERHEAD_BYTES);
-        // Ratis allocates one write buffer per log, and buffers the same amount for each follower.
+        // These two limits cost memory: Ratis allocates a write buffer of this size for each log, and buffers the same
+        // amount for each follower.
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(fileEntry));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(fileEntry + FRAME_BYTES));
         // The remaining limits are only thresholds and allocate no memory.

@@ -21,8 +21,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Stores the contents of Raft log entries that are too large for the Ratis segment files. Each such entry has its own
- * file, and the Raft log holds a placeholder of a few bytes. Otherwise Ratis 3.2.2 would need a buffer of the largest
- * entry's size for each log, and several times that size to read the entry back (docs/decisions/0017).
+ * file, and the Raft log holds only a placeholder of a few bytes. This saves memory: Ratis 3.2.2 allocates for each log
+ * a buffer that fits the largest entry, and needs several times an entry's size to read it back (docs/decisions/0017).
  *
  * <p>A file is fsynced before its placeholder is appended, and deleted after the placeholder is purged.
  *
@@ -30,7 +30,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class LargeEntries implements LargeContents {
 
-    /** The size of a placeholder, which holds the content's length and checksum. A real proposal is always longer. */
+    /**
+     * The size of a placeholder, which holds the content's length and checksum. Real proposals are always longer, so a
+     * placeholder is recognized by its size.
+     */
     private static final int PLACEHOLDER_BYTES = 2 * Integer.BYTES;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -41,15 +44,18 @@ final class LargeEntries implements LargeContents {
     private static final long NOT_APPENDED = Long.MAX_VALUE;
 
     /**
-     * The marker that replaces the log index of a file found at startup. The real index is unknown, but the file's
-     * entry, if any, was already in the log at startup.
+     * The index recorded for a file that was found at startup, whose real index is unknown. The next purge replaces
+     * this value with the log's last index, which is a safe upper bound.
      */
     private static final long FOUND = -1;
 
     private final Disk disk;
     private final Path directory;
 
-    /** For each file, the highest log index that its entry can have. */
+    /**
+     * The log index of each file's entry, or an upper bound of that index. A file can be deleted once the log has been
+     * purged beyond this index.
+     */
     private final Map<Path, Long> lastIndexes = new ConcurrentHashMap<>();
 
     /** The size of the largest entry that is stored directly in the Ratis segment files. */
@@ -252,7 +258,10 @@ final class LargeEntries implements LargeContents {
 
     // --- receiving from the leader ---
 
-    /** {@inheritDoc} Also handles large entries that arrive in one piece, as a leader of version 0.2.0 sends them. */
+    /**
+     * {@inheritDoc} Also handles a large entry that is not split into chunks, because a leader that runs version 0.2.0
+     * sends it whole.
+     */
     @Override
     public AppendEntriesRequestProto keep(AppendEntriesRequestProto sent) throws IOException {
         AppendEntriesRequestProto.Builder logged = null;
@@ -279,8 +288,8 @@ final class LargeEntries implements LargeContents {
     private synchronized boolean keepPiece(LogEntryProto withPiece) throws IOException {
         Path file = file(withPiece);
         boolean isLast = nextOffset(withPiece) == 0;
-        // The file may already exist from before a restart. Record its entry's index, because the entry may lie beyond
-        // the index at which the log ended at startup.
+        // The complete file may already exist, for example from before a restart. In that case only update its log
+        // index. The index assumed at startup may be too low, and the file would be deleted too early.
         if (lastIndexes.replace(file, withPiece.getIndex()) != null) {
             return isLast;
         }

@@ -5,8 +5,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * The term and index of the last entry in a replica's Raft log. The replica with the greatest value can get every other
- * replica's vote.
+ * The term and index of the last entry in a replica's Raft log. A greater value means a more up-to-date log, and Raft
+ * allows every replica to vote for the replica with the greatest value.
  */
 public record LogEnd(long term, long index) implements Comparable<LogEnd> {
 

@@ -101,8 +101,8 @@ final class LogFiles {
     }
 
     /**
-     * Deletes the segment files that are not contiguous with the checkpoint, so that Ratis can open the rest. There are
-     * two cases:
+     * Deletes obsolete segment files, so that Ratis opens a log that continues seamlessly from the checkpoint. Files
+     * are obsolete in two cases:
      *
      * <ul>
      *   <li>Files before a gap. A crash during a purge leaves a gap, because Ratis purges the newest file first.
@@ -148,7 +148,8 @@ final class LogFiles {
             Segment segment = segments.get(i);
             long last = lastIndex(segment);
             if (segment.first <= index && index <= last && termOf(segment) != checkpoint.getTerm()) {
-                // If this segment ends at the checkpoint, later segments hold entries from the new leader and are kept.
+                // The segment's term conflicts with the checkpoint. If the segment ends exactly at the checkpoint, the
+                // later segments came from the new leader, so keep them. Otherwise the whole log is obsolete.
                 return last == index ? i + 1 : segments.size();
             }
         }

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which checkpointed entries a leader keeps in its Raft log for followers that are catching up. Without these
- * entries, a lagging follower would have to fetch one snapshot after another for as long as messages are published
- * faster than it can catch up. A follower that makes no progress does not delay purging.
+ * Decides how far a leader may purge its Raft log after a checkpoint. The leader keeps the entries that followers still
+ * need to catch up. Otherwise, under heavy publishing, a lagging follower would have to fetch one snapshot after
+ * another. No entries are kept for a follower that makes no progress.
  *
  * <p>Thread-safe.
  */

@@ -20,8 +20,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Lets the Raft port accept both TLS and plaintext connections while a cluster migrates to TLS. The client port needs a
- * separate class for the same purpose, because Ratis uses shaded copies of gRPC and Netty.
+ * Lets the Raft port accept both TLS and plaintext connections while a cluster migrates to TLS. The class that does the
+ * same for the client port cannot be reused here, because Ratis uses shaded copies of gRPC and Netty.
  */
 final class MixedNegotiator implements ProtocolNegotiator {
 
@@ -48,7 +48,8 @@ final class MixedNegotiator implements ProtocolNegotiator {
         return new ReadTimeoutHandler(SILENCE_SECONDS_MAX) {
             @Override
             public void userEventTriggered(ChannelHandlerContext context, Object event) {
-                // Drop gRPC's negotiation event. It is fired again once the chosen handler is installed.
+                // Drop gRPC's negotiation event for now. channelRead() fires it again after installing the TLS or
+                // plaintext handler.
                 if (!(event instanceof ProtocolNegotiationEvent)) {
                     context.fireUserEventTriggered(event);
                 }

@@ -26,9 +26,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * Stores the {@linkplain io.mq.cluster.ratisfixes.Payloads payloads} of one Raft log's entries, in files that are recycled
  * after the entries are purged.
  *
- * <p>A payload is identified by term and index, which Raft never assigns to two different entries. Nothing therefore
- * needs to be undone when the log is truncated, or when power fails between writing a payload and its entry. The
- * orphaned payload is never read.
+ * <p>A payload can be left without its entry, if the log is truncated or power fails before the entry is written. Such
+ * a payload needs no cleanup and is never read, because payloads are looked up by term and index, and Raft never reuses
+ * that pair for a different entry.
  *
  * <p>Thread-safe, but {@link #forget} must run on the writer thread.
  */
@@ -42,14 +42,15 @@ final class PayloadLog {
     private final Executor writer;
 
     /**
-     * Generates the salt that marks the current records of a file. Salts must be unpredictable. Otherwise a user could
-     * craft a message that looks like a valid record after its file is recycled.
+     * Generates a random salt each time a file is started. Every record carries the salt, which distinguishes it from
+     * stale data in a recycled file. Salts must be unpredictable, or a user could publish a message whose bytes look
+     * like a valid record after the file is recycled.
      */
     private final RandomGenerator salts = new SecureRandom();
 
     /**
-     * The payloads waiting to be written, in log order. A payload is removed only after it is added to
-     * {@link #records}.
+     * The payloads waiting to be written, in log order. A payload leaves this queue only after it is added to
+     * {@link #records}, so a concurrent read always finds it in one of the two.
      */
     private final Queue<Unwritten> unwritten = new ConcurrentLinkedQueue<>();
 

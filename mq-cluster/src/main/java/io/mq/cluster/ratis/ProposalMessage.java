@@ -19,12 +19,15 @@ final class ProposalMessage extends AppendedMessage {
         return proposal;
     }
 
-    /** Handles the final result from Ratis. A committed proposal has already been applied and completed by then. */
+    /**
+     * Handles Ratis's final result by failing the proposal if the request failed. Success needs no handling here,
+     * because the proposal was completed when its entry was applied.
+     */
     void end(RaftClientReply reply, Throwable thrown) {
         end(ProposalOutcome.of(reply, thrown, isAppended()), ProposalOutcome.failure(reply, thrown));
     }
 
-    /** @param cause null if another node reported the outcome */
+    /** @param cause the local failure, or null if another node reported the outcome */
     void end(ProposalOutcome outcome, Throwable cause) {
         if (outcome == ProposalOutcome.UNKNOWN) {
             proposal.doubt(cause == null ? new IOException("the leader does not know the outcome") : cause);

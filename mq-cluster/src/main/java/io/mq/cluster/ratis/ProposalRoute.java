@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 public interface ProposalRoute {
 
     /**
-     * Returns the leader known to this node. The local replica is returned only once it is ready to accept proposals.
+     * Returns the peer id of the shard's leader, if known. If the local replica is the leader, the result is empty
+     * until that replica is ready to accept proposals.
      */
     Optional<String> leader();
 
@@ -21,15 +22,18 @@ public interface ProposalRoute {
      */
     CompletableFuture<byte[]> propose(String leader, byte[] proposal);
 
-    /** Returns whether a proposal may be forwarded. Other proposals are rejected unless this node is the leader. */
+    /**
+     * Returns whether this route may forward the proposal. If not, the proposal is submitted locally, where it is
+     * rejected unless this node is the leader.
+     */
     default boolean carries(Proposal proposal) {
         return true;
     }
 
     /**
-     * Returns whether publishes use this route. If they do, a follower can acknowledge a publish only after it learns
-     * of the commit. The leader therefore notifies followers of each commit immediately, which costs one heartbeat per
-     * entry.
+     * Returns whether publishes are forwarded over this route. If so, the leader notifies its followers of each commit
+     * immediately, because a follower cannot acknowledge a publish until it learns of the commit. The notification
+     * costs one extra heartbeat per entry.
      */
     default boolean carriesMessages() {
         return true;

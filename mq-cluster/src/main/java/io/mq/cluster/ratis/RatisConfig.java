@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The settings of this node's Ratis server.
  *
- * @param peerId the Raft peer id. A node that has lost its data gets a new id, so that it is not mistaken for the
- *     replica that has already voted.
+ * @param peerId the Raft peer id. A node that has lost its data gets a new id, because it no longer knows which votes
+ *     it cast under the old id.
  * @param directory the directory for the Raft logs of all shards; created if missing
  * @param host the address on which this node listens and at which other nodes reach it
  * @param entryBytesMax the largest entry that this node's settings allow; entries from other nodes may be larger

@@ -23,10 +23,10 @@ public final class RatisConnections {
         this.shard = shard;
     }
 
-    /** Makes Ratis reconnect immediately to a replica that has returned, instead of waiting for its backoff. */
+    /** Makes Ratis reconnect immediately to a replica that is reachable again, instead of waiting for its backoff. */
     public void reconnect(String peerId) {
-        // Ratis waits 3 s for each of two old connections to close cleanly, which never happens after a network
-        // partition. Interrupt this thread, which makes Ratis skip the wait.
+        // Before reconnecting, Ratis waits up to 3 s for each of its two old connections to close cleanly. After a
+        // network partition they never do. Set this thread's interrupt flag, which makes Ratis skip both waits.
         Thread.currentThread().interrupt();
         try {
             node.server()

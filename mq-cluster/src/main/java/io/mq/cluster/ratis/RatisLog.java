@@ -28,7 +28,10 @@ final class RatisLog implements RaftLog {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
-    /** The timeout of a snapshot request, which only has to wait for the entries that are being applied. */
+    /**
+     * The timeout for asking Ratis to take a snapshot. Ratis writes no snapshot data, so the request only waits for the
+     * entries that are currently being applied.
+     */
     private static final long SNAPSHOT_MILLIS_MAX = 30_000;
 
     private static final Logger LOG = System.getLogger(RatisLog.class.getName());
@@ -42,7 +45,10 @@ final class RatisLog implements RaftLog {
     private final AtomicLong calls = new AtomicLong();
     private final LogRetention retention = new LogRetention();
 
-    /** The time since which no leader is known, or 0 while there is a leader. Confined to the proposing thread. */
+    /**
+     * When a proposal first found the shard without a leader, or 0 while there is a leader. Confined to the proposing
+     * thread.
+     */
     private long leaderlessNanos;
 
     private volatile boolean isClosing;
@@ -76,7 +82,10 @@ final class RatisLog implements RaftLog {
         isReopening = true;
     }
 
-    /** Returns the state machine for Ratis to open this log with. A reopened log gets a new state machine. */
+    /**
+     * Returns the state machine that Ratis should use for this log. Creates a new state machine if the log is being
+     * reopened.
+     */
     ReplicaStateMachine opening() {
         if (isReopening) {
             stateMachine = stateMachine.next();
@@ -108,8 +117,8 @@ final class RatisLog implements RaftLog {
     }
 
     /**
-     * Returns the shard's leader, waiting for an election if necessary. Returns empty once no leader has been known for
-     * {@link #LEADERLESS_MAX}. That time does not restart with each proposal.
+     * Returns the shard's leader, waiting for an election if necessary. Returns empty once the shard has been without a
+     * leader for {@link #LEADERLESS_MAX}. All proposals share that deadline, so later proposals do not wait again.
      */
     private Optional<String> leader(ProposalRoute to) {
         Optional<String> leader = to.leader();
@@ -170,8 +179,8 @@ final class RatisLog implements RaftLog {
             checkpoint.retainAfter(retention.release(
                     through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
             long last = division.getRaftLog().getNextIndex() - 1;
-            // Ratis rejects the snapshot request while the log opens or closes, or during a snapshot installation. The
-            // next checkpoint retries.
+            // Ratis rejects this request while the log is opening or closing, or a snapshot is being installed. A
+            // rejection can be ignored, because the next checkpoint sends the request again.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
                     .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));

@@ -37,8 +37,8 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * This node's Ratis server, which has one division (Raft group member) per shard.
  *
- * <p>Open the journals with {@link #log} first. Then {@link #start} opens the Raft logs that exist on disk, and
- * {@link ShardReplica} creates the missing logs.
+ * <p>First register each shard's Raft log with {@link #log}. Then {@link #start} opens the Raft logs that exist on
+ * disk, and {@link ShardReplica} creates the missing logs.
  */
 public final class RatisNode implements Closeable {
 
@@ -48,8 +48,8 @@ public final class RatisNode implements Closeable {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
 
     /**
-     * Bounds the shutdown. Ratis waits a few seconds each for its log writers and connections, but indefinitely for
-     * entries to be applied.
+     * The timeout for closing Ratis. Ratis limits its own waits for log writers and connections to a few seconds each,
+     * but would wait forever for committed entries to be applied.
      */
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -138,7 +138,7 @@ public final class RatisNode implements Closeable {
         try {
             started.start();
             for (RaftGroupId found : started.getGroupIds()) {
-                // Throws if the log was found but could not be opened.
+                // Check that the log was opened: getDivision() throws if it was not.
                 started.getDivision(found);
             }
         } catch (IOException | RuntimeException e) {
@@ -279,8 +279,8 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Calls the shard's Ratis division directly. Calling the Ratis server instead would pass the request to another
-     * thread and wait for that thread.
+     * Submits the request directly to the shard's Ratis division (Raft group member). Going through the Ratis server
+     * would hand the request to another thread and wait for that thread.
      */
     private static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
         try {

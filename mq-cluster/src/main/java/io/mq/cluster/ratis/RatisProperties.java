@@ -23,9 +23,9 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProperties {
 
     /**
-     * The combined size of the open segments of all Raft logs. Ratis keeps open segments on the heap. A size of 4 MiB
-     * would be too large: many small entries would stay there for half a minute, be copied by each GC, and fill the old
-     * generation.
+     * The combined size of the open segments of all Raft logs. It must be small, because Ratis keeps open segments on
+     * the heap. At 4 MiB, small entries would stay on the heap for half a minute, be copied by each GC, and fill the
+     * old generation.
      */
     private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
 
@@ -45,8 +45,8 @@ final class RatisProperties {
         EntryLimits.set(properties, config.entryBytesMax(), stored);
         sizes(properties, config.shards());
         times(properties, config.electionTimeout());
-        // By default, Ratis rejects a change that adds as many replicas as it keeps. A two-node cluster needs such a
-        // change to replace a replica that has lost its data.
+        // Allow a membership change in which half of the replicas are new, which Ratis rejects by default. A two-node
+        // cluster needs such a change to replace a replica that has lost its data.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
         snapshots(properties);
         GrpcConfigKeys.Server.setHost(properties, config.host());
@@ -81,21 +81,22 @@ final class RatisProperties {
 
     /** Limits Ratis's memory use. With the defaults, a node with four shards exhausts a 512 MB heap. */
     private static void sizes(RaftProperties properties, int shards) {
-        // Allow few outstanding appends. A follower that is catching up holds all of them in memory, and gains nothing
-        // from more because it writes them one at a time.
+        // Allow only two outstanding appends per follower. A follower that is catching up holds them all in memory.
+        // More appends would not speed it up, because it writes one at a time.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
-        // Ratis's default retry policy retries without any pause after a thousand failures.
+        // Always pause between retries. Ratis's default policy stops pausing after a thousand failures.
         Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,20, 1s,1000000000");
-        // Ratis caches the newest segments, and rereads older segments when a follower needs them.
+        // Keep the segments and their cache small. If a follower needs a segment that is no longer cached, Ratis reads
+        // it from disk again.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(FILE_BYTES_MIN, FILES_BYTES / shards)));
         Log.setSegmentCacheNumMax(properties, CACHED_FILES);
         Log.setSegmentCacheSizeMax(
                 properties, SizeInBytes.valueOf(Math.max(2 * FILE_BYTES_MIN, CACHED_FILES * FILES_BYTES / shards)));
-        // Otherwise Ratis would keep payloads in memory for as long as their segment is cached.
+        // Declare that the state machine caches payloads itself. Otherwise Ratis would keep each payload in memory for
+        // as long as its segment is cached.
         Log.StateMachineData.setCachingEnabled(properties, true);
-        // By default, Ratis writes, fsyncs and replicates an extra entry for each commit, so that a node without a
-        // quorum knows the commit index. mq does not need that entry, because a node without a quorum serves no
-        // requests.
+        // Turn off the extra log entry that Ratis writes, fsyncs and replicates after each commit. That entry lets a
+        // node know the commit index without a quorum, but an mq node without a quorum serves no requests anyway.
         Log.setLogMetadataEnabled(properties, false);
     }
 
@@ -111,9 +112,10 @@ final class RatisProperties {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, longest);
         // How long a new replica may be unresponsive while it catches up.
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
-        // By default, Ratis shuts down permanently after the process has paused for a minute.
+        // Survive long process pauses. By default, Ratis shuts down permanently after a pause of one minute.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // By default, Ratis caches requests for a minute to detect retries. mq never retries a Ratis request.
+        // Expire the retry cache quickly, because mq does not rely on it to detect repeated requests. By default, Ratis
+        // keeps each request for a minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
     }
 
@@ -124,8 +126,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
-        // By default, one absent replica prevents all others from purging. In mq, LogRetention decides which entries to
-        // keep for followers.
+        // Purge up to the snapshot even if a replica is unreachable, which by default blocks purging on all replicas.
+        // LogRetention decides instead which entries to keep for followers.
         Log.setPurgeUptoSnapshotIndex(properties, true);
     }
 }

@@ -258,7 +258,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     private void appendsHaveEnded(Throwable why) {
-        // Ratis also fails every later append, so only the first failure is reported.
+        // Report only the first failure, because after it Ratis fails every later append too.
         if (appendsEnded.compareAndSet(null, why)) {
             around.events.changed();
         }
@@ -326,9 +326,10 @@ final class ReplicaStateMachine extends BaseStateMachine
     /**
      * {@inheritDoc}
      *
-     * <p>On a leader, this returns the position just before the log's first entry. If a follower's log ends there,
-     * Ratis's log appender names that position as the previous entry in its next append. Given any other position, the
-     * appender stops permanently.
+     * <p>On a leader, this returns the position just before the log's first entry, even if the checkpoint is newer. For
+     * example, if the log starts at index 100, an append of entry 100 must name entry 99 as its predecessor. Entry 99
+     * has been purged, so Ratis's log appender takes its term from this method. If this method returned any other
+     * position, the appender would stop permanently.
      */
     @Override
     public SnapshotInfo getLatestSnapshot() {
@@ -385,8 +386,8 @@ final class ReplicaStateMachine extends BaseStateMachine
     /**
      * {@inheritDoc}
      *
-     * <p>Ratis calls this again after a failure. It also calls this on every new replica, and treats a null result as
-     * "no snapshot needed".
+     * <p>If the fetch fails, Ratis calls this method again. Ratis also calls it on every new replica, even if the
+     * leader's log has all the entries that the replica needs. A null result means "no snapshot needed".
      */
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
@@ -410,9 +411,9 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     /**
-     * Records a fetched snapshot and returns its position. Returns null if the replica's own log has reached that
-     * position in the meantime. In that case the entries up to that position might not be in any local checkpoint, so
-     * Ratis must not purge them.
+     * Records a fetched snapshot and returns its position. Returns null ("no snapshot needed") if the replica's own log
+     * has been committed up to that position during the fetch. Returning the position would then make Ratis purge
+     * entries that may not be in any local checkpoint.
      */
     private TermIndex fetched(LogPosition position) {
         if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {
@@ -430,9 +431,10 @@ final class ReplicaStateMachine extends BaseStateMachine
     /**
      * {@inheritDoc}
      *
-     * <p>Ratis closes a single log, rather than the whole server, when the replica starts an election and the other
-     * replicas respond that it is not a voter. The replica may have been demoted or removed while it was absent. It
-     * learns its role from the leader after the log is reopened.
+     * <p>If {@code isAll} is false, Ratis has closed only this shard's log. That happens when this replica starts an
+     * election and the other replicas respond that it is not a voter, because it was demoted or removed while
+     * unreachable. This is not treated as a failure: the log is reopened, and the replica learns its role from the
+     * leader.
      */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
@@ -459,8 +461,9 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void pause() {
         installation.end();
-        // Ratis keeps a log that extends beyond the snapshot even if the two conflict. Report a conflict as a failure,
-        // so that the log is reopened. Reopening deletes the conflicting log.
+        // The log conflicts with the snapshot if they have different terms at the snapshot's index. Ratis would keep
+        // such a log if it extends beyond the snapshot. Report the conflict as an append failure, so that the log is
+        // reopened, which deletes the conflicting entries.
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
         if (logged != null && !logged.equals(installed)) {

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.ClientId;
 
 /**
  * Tracks the pending proposals that this node has forwarded to leaders on other nodes. A proposal succeeds when its
- * entry is committed and applied locally. The leader's response is used only to fail a proposal.
+ * entry is committed and applied locally. The leader's response matters only if it reports a failure.
  *
  * <p>Thread-safe.
  */
@@ -45,8 +45,8 @@ final class SentProposals {
     /**
      * Fails all pending proposals with an unknown outcome, and rejects new proposals until {@link #resume}.
      *
-     * <p>Called before this node fetches a snapshot. The node will never apply the entries that the snapshot covers,
-     * and these may include its own proposals. Also, a snapshot can be installed only while no proposal is pending.
+     * <p>Called before this node fetches a snapshot. The node skips the entries that the snapshot covers, so a pending
+     * proposal among them would never complete. Also, a snapshot can be installed only while no proposal is pending.
      */
     void suspend() {
         isSuspended = true;

@@ -27,8 +27,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 public final class ShardMembership {
 
     /**
-     * The timeout of a leadership transfer. The old leader rejects proposals during the transfer, and resumes after the
-     * timeout.
+     * The timeout of a leadership transfer. The old leader rejects proposals during the transfer, and accepts them
+     * again if the transfer times out.
      */
     private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
 
@@ -171,7 +171,7 @@ public final class ShardMembership {
             return;
         }
         LogEnd end = status.end();
-        // Ratis rejects index -1 for an empty log here, but accepts term 0 and index 0.
+        // An empty log ends at index -1, which Ratis rejects in this request. Send term 0 and index 0 instead.
         TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
         var unused = GuardedServer.of(server)
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()

@@ -40,7 +40,7 @@ public final class ShardReplica {
      */
     static final long LAG_ENTRIES_MAX = 100;
 
-    /** Allows time to close the log and to read all of it again, which can be 1 GiB. */
+    /** The timeout for reopening the Raft log. It covers closing the log and then reading up to 1 GiB of entries. */
     private static final Duration REOPEN_TIMEOUT = RatisNode.CLOSE_TIMEOUT.multipliedBy(2);
 
     private final RatisNode node;
@@ -55,7 +55,9 @@ public final class ShardReplica {
         return shard;
     }
 
-    /** Returns whether this node has a replica of the shard, even if the leader has not added the replica yet. */
+    /**
+     * Returns whether this node has a replica of the shard, even if the leader has not added it to the Raft group yet.
+     */
     public boolean isHere() {
         if (!node.isStarted()) {
             return false;
@@ -97,9 +99,9 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns whether this replica is configured as an observer but still runs as a voter. This happens because Ratis
-     * applies a demotion only when it opens the log, although it can promote a running observer. If the leader failed,
-     * such a replica would start an election and be rejected.
+     * Returns whether this replica has been demoted to observer but Ratis still runs it as a voter. Ratis applies a
+     * demotion, unlike a promotion, only when it opens the log, so the log must be reopened. Otherwise the replica
+     * would start an election when the leader fails, and the other replicas would reject it.
      */
     boolean isObserverByNameOnly() {
         try {
@@ -117,9 +119,9 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns whether this replica is configured as a voter, but Ratis is still waiting for the leader to confirm that
-     * the replica has caught up. The wait is normally brief. However, a replica that was added as an observer never
-     * gets the confirmation, and cannot vote until its log is reopened.
+     * Returns whether this replica is a voter in the Raft configuration but cannot vote yet. Ratis first waits for the
+     * leader to confirm that the replica has caught up, which is normally quick. However, a replica that joined as an
+     * observer never gets this confirmation, and cannot vote until its log is reopened.
      */
     public boolean isVoterByNameOnly() {
         try {
@@ -149,7 +151,8 @@ public final class ShardReplica {
             });
             log.reopened();
         } catch (IOException | RuntimeException e) {
-            // Ratis may still hold the log's files, so only a restart can recover.
+            // Fail the replica instead of retrying. Ratis may still have the log's files open, so only a restart of the
+            // node can recover.
             log.stateMachine().failed(e);
             throw e;
         }
@@ -178,8 +181,8 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns the leader known to this node. The local replica is returned only once it has applied all entries
-     * committed by earlier leaders.
+     * Returns the peer id of the shard's leader, if known. If this replica is the leader, the result is empty until it
+     * has applied all entries committed by earlier leaders.
      */
     public Optional<String> leader() {
         try {
@@ -193,8 +196,8 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns whether this replica has applied nearly all committed entries. A follower learns the leader's commit
-     * index from appends, so the result is false while the follower needs a snapshot.
+     * Returns whether this replica has applied nearly all committed entries. Returns false for a follower that needs a
+     * snapshot, because it receives no appends and so does not know the leader's commit index.
      */
     public boolean isUpToDate() throws IOException {
         Division division = division();

@@ -5,9 +5,10 @@ import java.time.Duration;
 /**
  * Tracks a follower's progress in installing a snapshot from the leader.
  *
- * <p>Once a leader has requested an installation, Ratis 3.2.2 rejects all appends. Ratis notices that the snapshot is
- * installed only when a leader repeats the request. A leader that can send the missing entries from its own log never
- * repeats the request, so the follower must detect this case and reopen its log.
+ * <p>When a leader asks a follower to install a snapshot, Ratis 3.2.2 on the follower rejects all appends until the
+ * installation has finished. It checks for that only when a leader repeats the request. But a leader whose log has the
+ * missing entries, such as a newly elected leader, sends appends instead, and the follower would reject them forever.
+ * This class detects that case, so that the follower can recover by reopening its log.
  *
  * <p>Thread-safe.
  */

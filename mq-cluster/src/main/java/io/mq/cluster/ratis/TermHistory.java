@@ -12,16 +12,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * Persists the terms of a Raft log's committed entries, including purged entries. A leader needs the term of the entry
- * just before its log's first entry, even after a restart.
+ * Persists the terms of a Raft log's committed entries, including purged entries. To send the first entry of its log to
+ * a follower, a leader must name the term of the preceding, purged entry. It must be able to do so after a restart too.
  *
  * <p>Only one thread at a time may write. Any thread may read.
  */
 final class TermHistory {
 
     /**
-     * The number of terms to keep. A term is recorded only if it has a committed entry, so in practice no follower is
-     * this many terms behind.
+     * The number of terms to keep. Only terms with a committed entry count, so failed elections do not use up the
+     * limit. In practice no follower falls this many terms behind.
      */
     private static final int TERMS_MAX = 1_000;
 
@@ -57,7 +57,8 @@ final class TermHistory {
     /**
      * Records the term of an entry. A new term is durable when this method returns.
      *
-     * @param index ignored if a later index is already recorded, as happens during a replay
+     * @param index the entry's index. The call does nothing if a later index is already recorded, as happens during a
+     *     replay.
      */
     void note(long term, long index) throws IOException {
         Map.Entry<Long, Long> last = terms.lastEntry();

@@ -14,15 +14,19 @@ package io.mq.cluster.ratis;
  *   <li>It is not a complete entry with a corrupt length field.
  * </ul>
  *
- * <p>A checksum mismatch alone counts as corruption, because the entry may have been fsynced and damaged later. A
- * missing start of the entry also counts as corruption, because the number of lost entries is then unknown.
+ * <p>A checksum mismatch alone counts as corruption, because the entry may have been fsynced and damaged later. An
+ * entry whose first bytes are missing also counts as corrupt, because without its length field there is no way to know
+ * how many entries were lost.
  */
 final class TornTail {
 
     /** The smallest unit that a disk writes atomically. */
     private static final int SECTOR_BYTES = 512;
 
-    /** A checksum can end in up to three zero bytes, which look like preallocated space. */
+    /**
+     * The number of trailing zero bytes to allow for in a checksum. Such bytes look like preallocated space, so a frame
+     * may end this far after the file's last non-zero byte.
+     */
     private static final int ZEROS_OF_A_CHECKSUM_MAX = 3;
 
     private final SegmentFrames frames;
@@ -63,8 +67,8 @@ final class TornTail {
     }
 
     /**
-     * Returns whether a valid entry follows the invalid frame. At each candidate position, the log index is checked
-     * before the checksum, so that scanning user data rarely computes a checksum.
+     * Returns whether a valid entry follows the invalid frame. Tries every byte position. To keep that cheap, it
+     * computes a checksum only where the bytes hold a plausible log index.
      */
     private boolean isFollowed() {
         int last = frames.lastByteSet();

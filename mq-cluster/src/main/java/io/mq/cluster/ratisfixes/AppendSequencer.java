@@ -44,21 +44,22 @@ import org.apache.ratis.util.function.CheckedSupplier;
 public final class AppendSequencer {
 
     /**
-     * Limits unfinished appends. A leader normally has two outstanding, but sends more after each timeout, which would
-     * fill a stuck follower's heap.
+     * The maximum number of appends that are waiting or being written. A leader normally has two outstanding appends,
+     * but sends more after each timeout. Without a limit, they would fill the heap of a follower that is stuck.
      */
     static final int UNFINISHED_MAX = 6;
 
     private static final long POLL_MILLIS = 5;
 
     /**
-     * How long a vote waits for appends. After this time the candidate has retried, or has won without this replica.
+     * How long a vote request waits for accepted appends to reach the log. Waiting longer is pointless, because by then
+     * the candidate has retried or has won without this replica's vote.
      */
     private static final long VOTE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Runs retries outside the common pool. Ratis may block while accepting an append, and needs the common pool to
-     * write appends.
+     * Runs delayed retries on dedicated threads. They must not run on the common pool: a retry may block inside Ratis,
+     * and Ratis needs that pool to write appends.
      */
     private static final Executor LATER = CompletableFuture.delayedExecutor(
             POLL_MILLIS,
@@ -128,8 +129,9 @@ public final class AppendSequencer {
     }
 
     /**
-     * Caps the commit index at the request's last entry. Without the cap, a request that names no previous entry makes
-     * Ratis commit one index beyond the request. The log may hold an obsolete entry at that index.
+     * Lowers the request's commit index to its last entry, if the request names no previous entry. For such a request,
+     * Ratis would otherwise also commit the index after the last entry. The follower's log may still hold an obsolete
+     * entry at that index.
      */
     private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
         long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
@@ -139,10 +141,11 @@ public final class AppendSequencer {
     }
 
     /**
-     * Passes a heartbeat to Ratis immediately, because the leader would step down if heartbeats waited. While an append
-     * is unfinished, the heartbeat's commit index is removed. Otherwise Ratis would validate the heartbeat against an
-     * entry that is accepted but not yet written, and then commit the entry that is on disk at the same index. The
-     * entry on disk may be an obsolete entry of an earlier term.
+     * Passes a heartbeat to Ratis without queuing it, because a leader steps down if its heartbeats go unanswered.
+     *
+     * <p>While an append is unfinished, the commit index is removed from the heartbeat. Suppose that Ratis has accepted
+     * a new entry 7, but the disk still holds an obsolete entry 7 from an earlier term. Ratis would validate the
+     * heartbeat against the new entry, and then commit the obsolete entry.
      */
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
@@ -160,8 +163,9 @@ public final class AppendSequencer {
     }
 
     /**
-     * Runs a vote or the start of an election once the log contains all accepted entries. Otherwise this replica could
-     * acknowledge an entry to the old leader after voting for a candidate that lacks the entry.
+     * Waits until all accepted entries are in the log, and then runs {@code decision}, which casts a vote or starts an
+     * election. Otherwise this replica could acknowledge an entry to the old leader after voting for a candidate that
+     * lacks the entry.
      *
      * @throws IOException if the accepted entries do not reach the log in time
      */
@@ -231,8 +235,9 @@ public final class AppendSequencer {
     }
 
     /**
-     * Returns whether the limit on unapplied bytes allows the append. Uncommitted entries alone never block an append,
-     * because that append may be needed to commit them.
+     * Returns whether the append may proceed under the limit on unapplied bytes. The limit is ignored once all
+     * committed entries are applied. The remaining entries are then uncommitted, and this very append may be needed to
+     * commit them.
      */
     private boolean hasCapacity(Append next) {
         DivisionInfo info = next.replica.getInfo();
@@ -275,10 +280,12 @@ public final class AppendSequencer {
     }
 
     private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
-        // An immediate rejection has appended nothing, so it does not affect later appends.
+        // If the future has already failed, Ratis rejected the append without writing anything. Unlike a failed write,
+        // that does not require the log to be reopened.
         boolean isRefused = answer.isCompletedExceptionally();
         var unused = answer.whenComplete((reply, failure) -> {
-            // Remove the append before replying, so that the leader's next heartbeat can advance the commit index.
+            // Remove the append before replying. Otherwise the leader's next heartbeat could find the append still
+            // unfinished, and its commit index would be ignored.
             boolean isAwaited = remove(append);
             if (failure == null) {
                 append.reply.complete(reply);

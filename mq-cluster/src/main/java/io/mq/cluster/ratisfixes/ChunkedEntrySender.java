@@ -11,17 +11,18 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * Sends each large entry to a follower in chunks, one per request. Heartbeats can pass between the chunks, so the
  * leader keeps its leadership, and neither side needs the whole entry in memory.
  *
- * <p>Ratis is unaware of chunks, and advances the follower's next index after each request. This class resets the index
- * until the last chunk is sent. If Ratis itself rewinds the index after a lost request, the entry is sent again from
- * the start.
+ * <p>Ratis knows nothing of chunks. After each chunk it considers the entry sent, and advances the follower's next
+ * index. This class moves the index back to the entry until the last chunk is sent. If Ratis itself rewinds the index
+ * after a lost request, the entry is sent again from the start.
  *
  * <p>Confined to the appender's thread unless noted otherwise.
  */
 final class ChunkedEntrySender {
 
     /**
-     * The suffix that chunk requests add to the recipient's peer id. Version 0.2.0 does not support chunks, and the
-     * suffix makes that version reject such requests as misaddressed.
+     * The suffix that is appended to the recipient's peer id in a request that carries a chunk. A follower that runs
+     * version 0.2.0 does not understand chunks. The suffix makes that follower reject the request as addressed to
+     * another replica.
      */
     private static final ByteString IN_PIECES = ByteString.copyFromUtf8("/pieces");
 

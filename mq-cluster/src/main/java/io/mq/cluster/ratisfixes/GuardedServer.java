@@ -24,13 +24,13 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Wraps the Ratis server to guard it against requests from other nodes. The wrapper
+ * Wraps the Ratis server to intercept the requests from other nodes. The wrapper
  * {@linkplain AppendSequencer orders appends}, and rejects requests while a log is opening or closing.
  *
- * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. A node that
- * has lost its data restarts as a new replica at the same address, and the leader keeps sending to the old peer id
- * until the new replica has replaced the old one in the Raft group. If the new replica accepted those requests, it
- * would start an election before it is a voter, be rejected, and shut down.
+ * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. This matters
+ * when a node loses its data and restarts at the same address with a new peer id. The leader keeps sending requests for
+ * the old peer id until the Raft configuration has changed. If the new replica accepted those requests, it would start
+ * an election before it is a voter, be rejected, and shut down.
  */
 public final class GuardedServer {
 
@@ -79,8 +79,8 @@ public final class GuardedServer {
         }
         AppendEntriesRequestProto logged = asLogged(sent, replica.getStateMachine());
         CompletableFuture<AppendEntriesReplyProto> reply = appends.append(server, replica, logged);
-        // A non-final chunk of a large entry appends nothing, but the leader expects an append reply, not a heartbeat
-        // reply.
+        // For every chunk of a large entry except the last, Ratis gets a request without entries and replies as if to a
+        // heartbeat. Clear the heartbeat flag, because the leader expects the reply to an append.
         return logged.getEntriesCount() > 0
                 ? reply
                 : reply.thenApply(each -> each.toBuilder().setIsHearbeat(false).build());

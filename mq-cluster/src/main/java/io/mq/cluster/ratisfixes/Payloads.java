@@ -11,9 +11,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Converts between the two forms of a Raft log entry with many messages. On the network, the entry contains its
- * payload. In a replica's log, the payload may be stored separately by the state machine, and the Ratis segment file
- * then holds only padding, called ballast (docs/decisions/0031).
+ * Converts a Raft log entry between its network form and its stored form. On the network, the entry contains its
+ * payload, which is the proposed bytes. On disk, a replica may store a big payload in a separate file. The entry in the
+ * Ratis segment file then holds only padding (called ballast in docs/decisions/0031).
  */
 public final class Payloads {
 
@@ -30,9 +30,9 @@ public final class Payloads {
     public static final int BYTES_MAX = 3 << 20;
 
     /**
-     * The ratio of a payload's size to its padding. Ratis purges only whole segments, and a payload is kept as long as
-     * its entry. Padding makes segments fill up sooner. Without it, one segment could keep gigabytes of payloads on
-     * disk.
+     * The size of a payload divided by the size of the padding that replaces it in the Ratis segment file. The padding
+     * makes segments fill up sooner. This matters because a payload stays on disk until Ratis purges the whole segment
+     * with its entry. Without padding, one segment of tiny entries could keep gigabytes of payloads on disk.
      */
     private static final int BALLAST_DIVISOR = 32;
 

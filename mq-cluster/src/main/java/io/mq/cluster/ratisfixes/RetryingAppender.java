@@ -19,11 +19,13 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  * problems in Ratis 3.2.2:
  *
  * <ul>
- *   <li>The appender fails if it reads a purged entry, and is never restarted (RATIS-2499). This happens when a
- *     returning follower replies between the appender's check for the entry and its read. The follower would receive
- *     nothing more from this leader. This class continues after a failure, and keeps its state for the follower.
- *   <li>Replies are lost when a connection breaks. Ratis learns the follower's position only from the reply to the next
- *     entry, not from heartbeats, so the last publish could wait forever. This class resends unacknowledged entries.
+ *   <li>The appender fails if it reads a purged entry, and is never restarted (RATIS-2499). The appender first checks
+ *     that the follower's next entry exists, but a reply from a reconnected follower can change the next index before
+ *     the read. The follower would receive nothing more from this leader. This class retries after a failure, and
+ *     remembers the follower's position.
+ *   <li>Replies are lost when a connection breaks. Ratis learns the follower's position only from replies to appends,
+ *     not from heartbeats. If no further entry is appended, the last publish could therefore wait forever. This class
+ *     resends unacknowledged entries.
  *   <li>Ratis keeps reading the log for an unresponsive follower. If a new replica at the same address rejects the
  *     requests, Ratis loads the whole log into memory repeatedly. This class sends only heartbeats until the follower
  *     replies.
@@ -38,7 +40,10 @@ final class RetryingAppender extends GrpcLogAppender {
     /** A follower that has replied within this time counts as responsive. */
     private static final long ANSWERING_MILLIS = 500;
 
-    /** A follower that has not replied for this long, which is several heartbeats, is sent only heartbeats. */
+    /**
+     * A follower that has not replied for this long (several heartbeat intervals) counts as unresponsive. It is sent
+     * heartbeats but no entries.
+     */
     private static final long SILENT_MILLIS = 2_000;
 
     private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -47,8 +52,8 @@ final class RetryingAppender extends GrpcLogAppender {
     private static final int FAILURES_MAX = 100;
 
     /**
-     * How long to wait before resending entries that are unacknowledged although no request is pending. The delay
-     * allows for replies that are still being processed.
+     * How long to wait before resending entries whose reply seems lost. A reply seems lost if entries are
+     * unacknowledged but no request is pending. The delay allows for a reply that is still being processed.
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -59,7 +64,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     private long firstSent = Long.MAX_VALUE;
 
-    /** The time since which sent entries have been unacknowledged with no request pending, or 0. */
+    /** When the appender first noticed that a reply seems lost, or 0 if no reply is missing. */
     private long lostNanos;
 
     /** The time at which the Raft configuration was last sent to the follower, or 0 if never. */
@@ -88,17 +93,16 @@ final class RetryingAppender extends GrpcLogAppender {
     /**
      * {@inheritDoc}
      *
-     * <p>Ratis repeats this request while the follower fetches a snapshot. Whenever the request carries the Raft
-     * configuration, the follower replaces its own configuration and briefly has none. If the follower starts an
-     * election at that moment, it concludes that it was removed and shuts down. Most repeats therefore omit the
-     * configuration.
+     * <p>Ratis repeats this request while the follower fetches a snapshot. This override removes the Raft configuration
+     * from most of the repeats, because a follower briefly has no configuration while it adopts the received one. If
+     * the follower started an election at that moment, it would conclude that it was removed, and shut down.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
         long now = System.nanoTime();
         boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
-        // A new follower always needs the configuration to identify the leader.
+        // Always send the configuration to a new follower, which needs it to identify the leader.
         if (isKnown && !getLeaderState().isFollowerBootstrapping(getFollower())) {
             return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests where the built-in protocol stack differs from the JGroups defaults. */
+/** Tests how the JGroups protocol stack is built, and the settings in which it differs from the JGroups defaults. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ChannelStackTest {
@@ -48,7 +48,7 @@ class ChannelStackTest {
 
     /** With delayed acknowledgements, a sender would keep half a second of its traffic in memory. */
     @Test
-    void whatIsSentIsAcknowledgedAtOnce() throws Exception {
+    void sentMessagesAreAcknowledgedImmediately() throws Exception {
         HostAndPort first = new HostAndPort("127.0.0.1", LoopbackPorts.free());
         HostAndPort second = new HostAndPort("127.0.0.1", LoopbackPorts.free());
         AtomicInteger received = new AtomicInteger();
@@ -69,7 +69,7 @@ class ChannelStackTest {
                 unacknowledgedMax = Math.max(unacknowledgedMax, unicast.getNumUnackedMessages());
             }
             await().atMost(SOON).until(() -> received.get() == 1000);
-            // Flow control allows about 80 messages in flight.
+            // Flow control allows about 80 messages in flight, so a much higher count means delayed acknowledgements.
             assertThat(unacknowledgedMax).isLessThan(250);
         }
     }
@@ -103,7 +103,7 @@ class ChannelStackTest {
     }
 
     @Test
-    void nodesOfANameFindEachOther() throws Exception {
+    void nodesDiscoverEachOtherThroughDns() throws Exception {
         int port = LoopbackPorts.free();
         List<String> hosts = List.of("127.0.0.1", "127.0.0.2");
         try (JChannel first = connectByName(new HostAndPort(hosts.get(0), port), hosts);
@@ -132,7 +132,7 @@ class ChannelStackTest {
     }
 
     @Test
-    void stackThatIsSetIsFilledInAndUsed(@TempDir Path directory) throws Exception {
+    void customStackIsUsedWithPlaceholdersReplaced(@TempDir Path directory) throws Exception {
         String shipped = Files.readString(Path.of("../server-config/jgroups/mq-tcp.xml"));
         Path changed =
                 Files.writeString(directory.resolve("stack.xml"), shipped.replace("timeout=\"4s\"", "timeout=\"9s\""));
@@ -146,7 +146,7 @@ class ChannelStackTest {
     }
 
     @Test
-    void stackThatCannotBeUsedIsRefused(@TempDir Path directory) throws Exception {
+    void rejectsMissingOrInvalidStackFile(@TempDir Path directory) throws Exception {
         Path missing = directory.resolve("missing.xml");
         assertThatThrownBy(() -> ChannelStack.channel(withStack(missing, Optional.empty())))
                 .isInstanceOf(StartupException.class)
@@ -164,7 +164,7 @@ class ChannelStackTest {
     }
 
     @Test
-    void stackWithoutTlsIsRefusedWhereTlsIsSet(@TempDir Path directory) throws Exception {
+    void rejectsStackWithoutTcpWhenTlsIsEnabled(@TempDir Path directory) throws Exception {
         Path udp = Files.writeString(directory.resolve("udp.xml"), "<config xmlns=\"urn:org:jgroups\"><UDP/></config>");
         Optional<LiveCertificates> certificates =
                 TestAuthority.create(directory.resolve("authority")).certificates();

@@ -97,7 +97,7 @@ class ChannelTlsTest {
     }
 
     @Test
-    void nodesOfOneAuthorityMeetAndStrangersStayOutside() throws IOException {
+    void onlyNodesWithCertificateFromClusterCaJoinTheView() throws IOException {
         for (int i = 0; i < 4; i++) {
             addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
         }
@@ -119,7 +119,7 @@ class ChannelTlsTest {
 
     @ParameterizedTest
     @CsvSource({",accept", "accept,dial", "dial,accept", "dial,require", "require,dial"})
-    void nodesThatAreOneStageApartMeet(String running, String joining) throws IOException {
+    void nodesAtAdjacentTlsStagesConnect(String running, String joining) throws IOException {
         addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
         addresses.add(new HostAndPort("127.0.0.1", LoopbackPorts.free()));
         Peers first = connect(0, Optional.ofNullable(running).flatMap(ourAuthority::certificatesAt));

@@ -64,12 +64,12 @@ class JGroupsPeersTest {
 
         @Override
         public void changed() {
-            // The tests poll the view instead.
+            // Ignored, because the tests poll for changes.
         }
 
         @Override
         public void refused(String reason) {
-            // No node in these tests finds a duplicate of its id after startup.
+            // Never called, because these tests cause duplicate node ids only at startup.
         }
 
         @Override
@@ -143,7 +143,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void nodesFindEachOtherAndAgreeOnTheFirst() throws IOException {
+    void nodesDiscoverEachOtherAndAgreeOnViewOrder() throws IOException {
         choosePorts(3);
         for (int i = 0; i < 3; i++) {
             connect(i);
@@ -155,13 +155,13 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void nodeWhoseSeedsAreNotThereIsAlone() throws IOException {
+    void nodeFormsItsOwnViewWhenSeedsAreUnreachable() throws IOException {
         choosePorts(3);
         assertThat(ids(connect(1))).containsExactly("n1");
     }
 
     @Test
-    void goneNodeIsNoticedAndTheNextIsFirst() throws IOException {
+    void nextNodeBecomesCoordinatorWhenCoordinatorLeaves() throws IOException {
         Peers first = connectTwo();
         Peers second = open.get(1);
         awaitNodes(second, "n0", "n1");
@@ -171,7 +171,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void newsOfANodeReachTheOthers() throws IOException {
+    void announcedNodeInfoReachesOtherNodes() throws IOException {
         Peers first = connectTwo();
         Peers second = open.get(1);
         NodeInfo news = NodeInfos.of("n1").withCluster(UUID.randomUUID());
@@ -180,7 +180,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void proposalsOfAnyLengthAreTakenInOrder() throws IOException {
+    void proposalsOfAnySizeArriveInOrder() throws IOException {
         Peers first = connectTwo();
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
         List<Integer> lengths = new ArrayList<>();
@@ -213,7 +213,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void errorsArriveAsTheirTexts() throws IOException {
+    void failedRequestReportsTheErrorMessage() throws IOException {
         Peers first = connectTwo();
         assertThat(first.ask("n1", "fail".getBytes(StandardCharsets.UTF_8), SOON))
                 .failsWithin(SOON)
@@ -226,7 +226,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void secondNodeOfANameIsRefusedAndDisturbsNobody() throws IOException {
+    void duplicateNodeIdIsRejectedWithoutAffectingRunningNodes() throws IOException {
         choosePorts(3);
         Peers first = connect(0);
         connect(1);
@@ -244,7 +244,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void nodeThatComesBackUnderItsNameIsTaken() throws IOException {
+    void restartedNodeRejoinsWithTheSameId() throws IOException {
         Peers first = connectTwo();
         open.remove(1).close();
         connect(1);
@@ -252,11 +252,11 @@ class JGroupsPeersTest {
     }
 
     /**
-     * Version 0.2.0 has no feature levels, so the old node can only log that it does not understand the newer node's
-     * response.
+     * The upgraded node logs that the old node's feature level is too low. The old node logs only that it does not
+     * understand the response, because version 0.2.0 knows nothing of feature levels.
      */
     @Test
-    void nodeBelowTheFeatureLevelIsNamedInBothLogsAndKnowsWhoIsThere() throws IOException {
+    void nodeBelowFeatureLevelSeesItsPeerAndBothLogAWarning() throws IOException {
         choosePorts(2);
         List<String> logged = new CopyOnWriteArrayList<>();
         Handler log = new Handler() {
@@ -287,9 +287,12 @@ class JGroupsPeersTest {
                         assertThat(line).startsWith("n0 sent node information").endsWith("upgrade the older node"));
     }
 
-    /** The JGroups coordinator, which is a bare channel here, wrongly removes the last node from the view. */
+    /**
+     * Makes the JGroups coordinator (a plain channel in this test) remove n1 from the view, although n1 is still
+     * running.
+     */
     @Test
-    void nodeThatIsOutOfViewAndThereTakesProposals() throws Exception {
+    void runningNodeOutsideTheViewStillReceivesProposals() throws Exception {
         choosePorts(3);
         try (JChannel coordinator = ChannelStack.channel(config(2))) {
             coordinator.connect("mq");
@@ -324,7 +327,7 @@ class JGroupsPeersTest {
     }
 
     @Test
-    void nothingThatArrivesIsMadeAJavaObject() throws Exception {
+    void receivedJavaObjectsAreNeverDeserialized() throws Exception {
         choosePorts(3);
         Peers first = connect(0);
         try (JChannel hostile = ChannelStack.channel(config(2))) {

@@ -42,14 +42,14 @@ class WireMessagesTest {
 
     @ParameterizedTest
     @MethodSource("ofTheProtocols")
-    void whatTheProtocolsSendArrives(SizeStreamable content) throws Exception {
+    void acceptsJGroupsProtocolObjects(SizeStreamable content) throws Exception {
         assertThat(received(new ObjectMessage(null, content)).<Object>getObject())
                 .hasSameClassAs(content)
                 .hasToString(content.toString());
     }
 
     @Test
-    void otherObjectsDoNot() {
+    void rejectsNonProtocolObjects() {
         assertThatThrownBy(() -> received(new ObjectMessage(null, UUID.randomUUID())))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not accepted");

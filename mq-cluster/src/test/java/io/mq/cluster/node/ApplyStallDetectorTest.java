@@ -21,7 +21,7 @@ class ApplyStallDetectorTest {
     }
 
     @Test
-    void replicaIsStalledWhileCommittedEntriesWaitForLong() {
+    void replicaIsStalledWhenCommittedEntriesStayUnapplied() {
         assertThat(LongStream.range(0, SECONDS)).noneMatch(second -> isStalledAfter(1, 3, 4 + second));
         assertThat(isStalledAfter(1, 3, 99)).isTrue();
         assertThat(isStalledAfter(1, 4, 99)).isFalse();
@@ -34,7 +34,7 @@ class ApplyStallDetectorTest {
     }
 
     @Test
-    void pauseOfTheWholeProcessIsNoStall() {
+    void processPauseIsNotAStall() {
         assertThat(isStalledAfter(1, 3, 4)).isFalse();
         assertThat(isStalledAfter(10 * SECONDS, 3, 4)).isFalse();
     }

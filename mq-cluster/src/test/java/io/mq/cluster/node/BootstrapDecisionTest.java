@@ -65,20 +65,20 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void oneOfAllListedNodesForms() {
+    void firstSeedFormsClusterOnceAllSeedsAreReachable() {
         assertThat(forming(List.of(C, A, B), listed())).containsExactly(A);
         assertWaits(BootstrapDecision.of(A, List.of(A, C), 0, listed()), "b:7800 is missing");
         assertWaits(BootstrapDecision.of(B, List.of(C, A, B), 0, listed()), "the node at a:7800 is about to form");
     }
 
     @Test
-    void oneOfAsManyNodesAsWereSetForms() {
+    void nodeWithLowestAddressFormsClusterWithDnsDiscovery() {
         assertThat(forming(List.of(C, B, D), named())).containsExactly(B);
         assertWaits(BootstrapDecision.of(D, List.of(C, B, D), 0, named()), "the node at b:7800 is about to form");
     }
 
     @Test
-    void fewerNodesThanWereSetWait() {
+    void waitsWithFewerNodesThanClusterSize() {
         assertWaits(
                 BootstrapDecision.of(A, List.of(A, B), 0, named()),
                 "3 nodes must be reachable (mq.cluster.size), and 2 are");
@@ -86,19 +86,19 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void moreNodesThanWereSetWait() {
+    void waitsWithMoreNodesThanClusterSize() {
         assertThat(forming(List.of(A, B, C, D), named())).isEmpty();
         assertWaits(BootstrapDecision.of(A, List.of(A, B, C, D), 0, named()), "stop the extra nodes");
         assertWaits(BootstrapDecision.of(A, List.of(A, B, C), 1, named()), "stop the extra nodes");
     }
 
     @Test
-    void nodeThatHasNotSaidWhoItIsMayBeInACluster() {
+    void waitsUntilAllNodesHaveIdentifiedThemselves() {
         assertWaits(BootstrapDecision.of(A, List.of(A, B), 1, named()), "1 of the nodes");
     }
 
     @Test
-    void nodeWithDataFormsAndTheOthersLeaveItToThat() {
+    void nodeWithDataFormsClusterWhileEmptyNodesWait() {
         NodeInfo holder = withData(C);
         for (ClusterConfig config : List.of(listed(), named())) {
             assertThat(forming(List.of(A, B, holder), config)).containsExactly(holder);
@@ -107,7 +107,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void clusterThatIsThereIsJoined() {
+    void onlyEmptyNodeJoinsExistingCluster() {
         List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), C, D);
         for (ClusterConfig config : List.of(listed(), named())) {
             assertThat(BootstrapDecision.of(A, present, 0, config)).isEqualTo(new BootstrapDecision.Join(CLUSTER));
@@ -118,7 +118,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void nodesThatTakeTheirClusterToHaveOtherShardsWait() {
+    void waitsWhenShardCountsDiffer() {
         NodeInfo other = NodeInfos.withShards("c", 3);
         assertThat(BootstrapDecision.of(A, List.of(A, B, other), 0, listed()))
                 .isInstanceOfSatisfying(
@@ -128,7 +128,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void nodeThatDoesNotKnowTheClustersFeatureLevelWaits() {
+    void waitsWhenClusterFeatureLevelIsUnsupported() {
         NodeInfo member = B.withCluster(CLUSTER).withLevel(FeatureLevels.NEWEST + 1);
         assertWaits(
                 BootstrapDecision.of(A, List.of(A, member), 0, listed()),

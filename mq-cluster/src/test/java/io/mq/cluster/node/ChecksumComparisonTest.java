@@ -16,7 +16,7 @@ class ChecksumComparisonTest {
     private static final NavigableMap<Long, Long> BEHIND = RIGHT.headMap(64L, true);
 
     @Test
-    void onlyTheReplicaThatDiffersFromAMajorityIsBlamed() {
+    void onlyReplicaThatDiffersFromMajorityIsDiverged() {
         assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", RIGHT), 3))
                 .isEqualTo(new ChecksumComparison(Kind.DIVERGED, 128, Set.of("a", "b")));
         assertThat(ChecksumComparison.of(RIGHT, Map.of("b", RIGHT, "c", WRONG), 3))
@@ -24,7 +24,7 @@ class ChecksumComparisonTest {
     }
 
     @Test
-    void nobodyIsBlamedWithoutAMajority() {
+    void mismatchWithoutMajorityIsDisputed() {
         NavigableMap<Long, Long> third = new TreeMap<>(Map.of(128L, 9L));
 
         assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT), 3).kind()).isEqualTo(Kind.DISPUTED);
@@ -37,7 +37,7 @@ class ChecksumComparisonTest {
     }
 
     @Test
-    void replicaThatHasNotReachedTheDifferenceTakesNoSide() {
+    void laggingReplicaDoesNotBreakATie() {
         assertThat(ChecksumComparison.of(WRONG, Map.of("a", RIGHT, "b", BEHIND), 3)
                         .kind())
                 .isEqualTo(Kind.DISPUTED);
@@ -47,7 +47,7 @@ class ChecksumComparisonTest {
     }
 
     @Test
-    void replicasWithoutACommonIndexRaiseNoAlarm() {
+    void resultIsUnknownWithoutACommonIndex() {
         assertThat(ChecksumComparison.of(RIGHT, Map.of("a", new TreeMap<>(Map.of(65L, 5L)), "b", new TreeMap<>()), 3)
                         .kind())
                 .isEqualTo(Kind.UNKNOWN);

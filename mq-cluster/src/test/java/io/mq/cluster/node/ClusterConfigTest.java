@@ -30,13 +30,13 @@ class ClusterConfigTest {
     }
 
     @Test
-    void withoutSeedsTheNodeIsAClusterByItself() {
+    void nodeWithoutSeedsIsASingleNodeCluster() {
         assertThat(read().seeds().addresses()).containsExactly(new HostAndPort("127.0.0.1", 7800));
         assertThat(read().size()).isEqualTo(1);
     }
 
     @Test
-    void sizeIsThatOfTheList() {
+    void clusterSizeEqualsNumberOfDistinctSeeds() {
         String three = "127.0.0.1:7800,127.0.0.1:7810, 127.0.0.1:7820, 127.0.0.1:7800";
         assertThat(read("mq.cluster.seeds", three).size()).isEqualTo(3);
         assertThat(read("mq.cluster.seeds", three, "mq.cluster.size", "3").size())
@@ -50,7 +50,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void nameNeedsASize() {
+    void dnsDiscoveryRequiresClusterSize() {
         ClusterConfig config = read("mq.cluster.seeds", "dns:mq.example:7800", "mq.cluster.size", "3");
         assertThat(config.seeds().name()).contains(new HostAndPort("mq.example", 7800));
         assertThat(config.seeds().addresses()).isEmpty();
@@ -59,7 +59,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void nameHasThePortOfTheNodes() {
+    void dnsSeedPortMustMatchClusterPort() {
         assertRefused(
                 "mq.cluster.seeds=dns:mq.example:7801 has a different port than mq.cluster.addr=127.0.0.1:7800",
                 "mq.cluster.seeds",
@@ -69,7 +69,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void seedsThatAreNoneAreRefused() {
+    void rejectsInvalidSeedsAndSizes() {
         assertRefused("with other entries", "mq.cluster.seeds", "dns:mq.example:7800,127.0.0.1:7800");
         assertRefused("an IP address after dns:", "mq.cluster.seeds", "dns:127.0.0.1:7800");
         assertRefused("host:port", "mq.cluster.seeds", "dns:mq.example");

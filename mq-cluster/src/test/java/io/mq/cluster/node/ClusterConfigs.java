@@ -10,7 +10,10 @@ import java.util.Optional;
 /** Creates cluster configurations for nodes on the loopback interface. */
 public final class ClusterConfigs {
 
-    /** Twice the default, so that a leader survives pauses caused by other tests on the same CPUs. */
+    /**
+     * The election timeout is twice the default, so that a leader survives pauses caused by other tests on the same
+     * CPUs.
+     */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private ClusterConfigs() {}

@@ -27,7 +27,7 @@ class LeaderCoordinatorTest {
     private final List<String> asked = new ArrayList<>();
     private final LeaderCoordinator coordinator = new LeaderCoordinator(new Answering(), clock::get);
 
-    /** Has no reachable nodes and expects no requests. */
+    /** A stub that reports no reachable nodes, and throws on any request. */
     static class NoPeers implements Peers {
 
         @Override
@@ -94,32 +94,32 @@ class LeaderCoordinatorTest {
     }
 
     @Test
-    void leaderThatIsWellStays() {
+    void healthyLeaderIsNotReplaced() {
         coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n2"), NodeInfos.of("n3")), led("n2.1", 1));
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void goneLeaderIsReplacedByTheOneWithMostOfTheLog() {
+    void unreachableLeaderIsReplacedByVoterWithLongestLog() {
         coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n3")), led("n2.1", 1));
         assertThat(asked).containsExactly("n3 StartElection[shard=0, formerLeader=n2.1]");
     }
 
     @Test
-    void unfitNodeIsNotAskedToStandThoughItHasMostOfTheLog() {
+    void unhealthyVoterIsNotNominatedDespiteLongestLog() {
         coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n3").withFitness(false)), led("n2.1", 1));
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void onlyTheCoordinatorOfAMajorityAsks() {
+    void onlyCoordinatorWithMajorityRequestsElection() {
         coordinator.step("n3", List.of(NodeInfos.of("n1"), NodeInfos.of("n3")), led("n2.1", 1));
         coordinator.step("n1", List.of(NodeInfos.of("n1")), led("n2.1", 1));
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void nobodyIsAskedTwiceForATermNorAgainAndAgainForTheNextOnes() {
+    void electionRequestsAreRateLimitedAndSentOncePerTerm() {
         List<NodeInfo> present = List.of(NodeInfos.of("n1"), NodeInfos.of("n3"));
         coordinator.step("n1", present, led("n2.1", 1));
         coordinator.step("n1", present, led("n2.1", 1));
@@ -134,7 +134,7 @@ class LeaderCoordinatorTest {
     }
 
     @Test
-    void drainingLeaderHandsOverAndIsReminded() {
+    void transferRequestToDrainingLeaderIsRepeatedAfterInterval() {
         List<NodeInfo> present = List.of(NodeInfos.of("n1"), NodeInfos.of("n2").withDraining(true), NodeInfos.of("n3"));
         coordinator.step("n1", present, led("n2.1", 1));
         coordinator.step("n1", present, led("n2.1", 1));
@@ -145,7 +145,7 @@ class LeaderCoordinatorTest {
     }
 
     @Test
-    void leaderWithAFullDiskHandsOverToANodeWithSpace() {
+    void leaderWithFullDiskTransfersLeadershipToHealthyNode() {
         List<NodeInfo> present = List.of(
                 NodeInfos.of("n1").withFitness(false), NodeInfos.of("n2").withFitness(false), NodeInfos.of("n3"));
         coordinator.step("n1", present, led("n2.1", 1));
@@ -153,7 +153,7 @@ class LeaderCoordinatorTest {
     }
 
     @Test
-    void shardsAreSpreadOverTheNodesOneByOne() {
+    void leadersAreBalancedAcrossNodes() {
         List<NodeInfo> present = List.of(NodeInfos.of("n1"), NodeInfos.of("n2"), NodeInfos.of("n3"));
         Map<String, ShardStatus> shards =
                 Map.of("0", status("n2.1", 1), "1", status("n2.1", 1), "2", status("n2.1", 1));
@@ -166,7 +166,7 @@ class LeaderCoordinatorTest {
     }
 
     @Test
-    void nobodyIsNominatedWhereAllDrain() {
+    void noLeaderIsNominatedWhenAllNodesAreDraining() {
         List<NodeInfo> present = List.of(
                 NodeInfos.of("n1").withDraining(true),
                 NodeInfos.of("n2").withDraining(true),

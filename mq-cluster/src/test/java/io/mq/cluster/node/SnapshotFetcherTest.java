@@ -20,7 +20,7 @@ class SnapshotFetcherTest {
     }
 
     @Test
-    void fetchCountsFromWhenItWaitsForItsTurnUntilItHasFailed() {
+    void fetchIsPendingFromQueuingUntilFailure() {
         List<Runnable> waiting = new ArrayList<>();
 
         var unused = fetcher.fetch("n1", null, waiting::add);

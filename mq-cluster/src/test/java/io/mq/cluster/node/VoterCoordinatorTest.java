@@ -69,7 +69,7 @@ class VoterCoordinatorTest {
     }
 
     @Test
-    void voterThatIsGoneForLongIsReplaced() {
+    void unreachableVoterIsReplacedAfterTimeout() {
         List<NodeInfo> present = nodes("n1", "n2", "n4");
         coordinator.step("n1", present, threeOfFour());
         pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
@@ -85,7 +85,7 @@ class VoterCoordinatorTest {
     }
 
     @Test
-    void voterThatComesAndGoesIsNot() {
+    void replacementTimeoutRestartsWhenVoterReturns() {
         coordinator.step("n1", nodes("n1", "n2", "n4"), threeOfFour());
         pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
         coordinator.step("n1", nodes("n1", "n2", "n3", "n4"), threeOfFour());
@@ -94,9 +94,12 @@ class VoterCoordinatorTest {
         assertThat(asked).isEmpty();
     }
 
-    /** Other nodes track absences too, so that the wait does not restart when the coordinator itself fails. */
+    /**
+     * Every node tracks how long a voter has been unreachable. A node that becomes coordinator can therefore replace
+     * the voter without waiting again.
+     */
     @Test
-    void onlyTheCoordinatorAsks() {
+    void onlyCoordinatorRequestsVoterChanges() {
         coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
         pass(VoterCoordinator.GONE_AFTER);
         coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
@@ -106,7 +109,7 @@ class VoterCoordinatorTest {
     }
 
     @Test
-    void changesComeOneAfterTheOther() {
+    void noChangeIsRequestedWhileAnotherIsInProgress() {
         coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n3.1", "n4.1"), false));
         assertThat(asked).isEmpty();
         coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n3.1", "n4.1")));
@@ -114,7 +117,7 @@ class VoterCoordinatorTest {
     }
 
     @Test
-    void nodeThatIsAboutToGoIsGivenNoVote() {
+    void drainingNodeIsNotPromoted() {
         List<NodeInfo> present = List.of(
                 NodeInfos.of("n1"),
                 NodeInfos.of("n2"),

@@ -21,7 +21,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void leadersOfAnEvenSpreadStay() {
+    void balancedLeadersAreNotMoved() {
         assertThat(nominate(
                         shard("1", "a", "a", "b", "c"),
                         shard("2", "a", "a", "b", "c"),
@@ -31,7 +31,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void shardsWithoutALeaderAreSpread() {
+    void leaderlessShardsAreDistributedEvenly() {
         assertThat(nominate(
                         shard("1", null, "a", "b", "c"),
                         shard("2", null, "a", "b", "c"),
@@ -43,7 +43,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void whatALostNodeLedIsStoodForByTheOthers() {
+    void shardOfUnreachableLeaderGetsAnElection() {
         assertThat(LeaderPlacement.nominate(
                         Set.of("b", "c"),
                         Set.of(),
@@ -55,7 +55,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void nodeThatComesIsHandedItsShareAndNoMore() {
+    void newNodeReceivesExactlyItsShareOfLeaders() {
         assertThat(nominate(
                         shard("1", "a", "a", "b", "c"),
                         shard("2", "a", "a", "b", "c"),
@@ -67,7 +67,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void drainingNodeHandsOverAllItLeads() {
+    void drainingNodeTransfersAllItsLeaderships() {
         assertThat(LeaderPlacement.nominate(
                         THREE, Set.of("a"), List.of(shard("1", "a", "a", "b", "c"), shard("2", "b", "a", "b", "c"))))
                 .containsExactly(new Nomination("1", "c", true));
@@ -81,7 +81,7 @@ class LeaderPlacementTest {
     }
 
     @Test
-    void shardWithoutAReplicaThatIsThereHasNoNomination() {
+    void shardWithoutReachableReplicaGetsNoNomination() {
         assertThat(nominate(shard("1", "x", "x", "y"))).isEmpty();
         assertThat(LeaderPlacement.nominate(Set.of(), Set.of(), List.of(shard("1", "a", "a"))))
                 .isEmpty();

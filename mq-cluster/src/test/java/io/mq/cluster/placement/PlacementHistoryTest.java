@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes join, leave and are drained at random. A nomination may succeed, be ignored, or end with another leader. */
+/**
+ * Tests leader placement while nodes join, leave and are drained at random. Some nominations are ignored, and leaders
+ * also change without a nomination.
+ */
 @Tag("slow")
 class PlacementHistoryTest {
 
@@ -30,7 +33,7 @@ class PlacementHistoryTest {
     private final Map<String, ShardReplicas> shards = new TreeMap<>();
 
     @Test
-    void settlesBalancesAndNeverNominatesTwice() {
+    void convergesToOptimalBalanceWithoutDuplicateNominations() {
         Seeds.forEach(SEEDS, random -> new PlacementHistoryTest().run(random));
     }
 
@@ -52,8 +55,8 @@ class PlacementHistoryTest {
             nominations.stream().filter(each -> random.nextInt(4) > 0).forEach(this::follow);
         }
         nominate(random).forEach(this::follow);
-        assertThat(nominate(random)).as("nominations once all were followed").isEmpty();
-        assertThat(sumOfSquares(loads())).as("evenness of %s", shards).isEqualTo(leastSumOfSquares());
+        assertThat(nominate(random)).as("nominations after all were applied").isEmpty();
+        assertThat(sumOfSquares(loads())).as("balance of %s", shards).isEqualTo(leastSumOfSquares());
     }
 
     private void lead(String shard, Set<String> nodes, Optional<String> leader) {
@@ -84,7 +87,7 @@ class PlacementHistoryTest {
         }
     }
 
-    /** Shuffles the input, because its order must not matter. */
+    /** Runs the placement with the shards in random order, because the order must not matter. */
     private List<Nomination> nominate(Random random) {
         List<ShardReplicas> shuffled = new ArrayList<>(shards.values());
         Collections.shuffle(shuffled, random);
@@ -121,8 +124,9 @@ class PlacementHistoryTest {
     }
 
     /**
-     * Returns the lowest possible sum of the nodes' squared leader counts. Computes a minimum-cost flow: each shard in
-     * turn adds its load to the least loaded node that a chain of moves can reach.
+     * Computes the best possible balance independently of the code under test, as the lowest sum of the nodes' squared
+     * leader counts. The algorithm is a minimum-cost flow. It adds the shards one by one, and moves earlier shards as
+     * needed so that the extra load lands on the least loaded node possible.
      */
     private long leastSumOfSquares() {
         List<ShardReplicas> placeable = shards.values().stream()

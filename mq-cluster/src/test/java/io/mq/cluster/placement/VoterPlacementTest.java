@@ -36,7 +36,7 @@ class VoterPlacementTest {
     }
 
     @Test
-    void threeOfFiveVote() {
+    void voterCountIsAdjustedToReplicationFactor() {
         assertThat(propose(FIVE, Set.of(), shard("0", "a", Set.of("a", "b", "c"), Set.of("d", "e"))))
                 .isEmpty();
         assertThat(propose(FIVE, Set.of(), shard("0", "a", Set.of("a", "b"), Set.of("c", "d", "e"))))
@@ -45,7 +45,7 @@ class VoterPlacementTest {
     }
 
     @Test
-    void whoeverIsAwayIsReplacedWhenThatLasts() {
+    void onlyLongAbsentVoterIsReplaced() {
         Set<String> present = Set.of("a", "b", "d");
         ShardVoters shard = shard("0", "a", Set.of("a", "b", "c"), Set.of("d", "e"));
         assertThat(propose(present, Set.of(), shard)).isEmpty();
@@ -54,14 +54,14 @@ class VoterPlacementTest {
     }
 
     @Test
-    void whoeverIsAwayLosesASuperfluousVoteFirst() {
+    void unreachableVoterIsDemotedFirst() {
         assertThat(propose(
                         Set.of("a", "b", "c", "e"), Set.of(), shard("0", "a", Set.of("a", "b", "c", "d"), Set.of("e"))))
                 .containsExactly(change("0", null, "d"));
     }
 
     @Test
-    void onlyWhoIsAbleIsGivenAVote() {
+    void onlyEligibleObserverIsPromoted() {
         assertThat(VoterPlacement.propose(
                         3,
                         FIVE,
@@ -72,7 +72,7 @@ class VoterPlacementTest {
     }
 
     @Test
-    void votesMoveToNodesThatCome() {
+    void votersAreRebalancedOntoNewNodes() {
         Set<String> old = Set.of("a", "b", "c");
         Set<String> next = Set.of("d", "e");
         assertThat(propose(FIVE, Set.of(), shard("0", "a", old, next), shard("1", "b", old, next)))
@@ -80,7 +80,7 @@ class VoterPlacementTest {
     }
 
     @Test
-    void nothingMovesForEvennessWhileSomebodyIsAwayOrNobodyLeads() {
+    void doesNotRebalanceShardWithUnreachableVoterOrNoLeader() {
         Set<String> old = Set.of("a", "b", "c");
         Set<String> next = Set.of("d", "e");
         assertThat(propose(
@@ -90,9 +90,12 @@ class VoterPlacementTest {
                 .isEmpty();
     }
 
-    /** Nodes join and leave, leaders change, and proposals may fail. In the end, no more changes must be proposed. */
+    /**
+     * Nodes join and leave, leaders change, and proposed changes fail, all at random. Once that stops, the placement
+     * must converge.
+     */
     @Test
-    void settlesWithSoManyVotersEvenlySpread() {
+    void convergesToReplicationFactorWithBalancedVoters() {
         Seeds.forEach(SEEDS, random -> new History(random).run());
     }
 
@@ -138,7 +141,7 @@ class VoterPlacementTest {
             int left = 10 * nodes.size() * shards.size();
             for (List<VoterChange> changes = propose(Set.of()); !changes.isEmpty(); changes = propose(Set.of())) {
                 changes.forEach(this::follow);
-                assertThat(left--).as("changes until it settles").isPositive();
+                assertThat(left--).as("remaining changes allowed before convergence").isPositive();
             }
             int expected = Math.min(factor, nodes.size());
             assertThat(shards.values())
@@ -150,8 +153,8 @@ class VoterPlacementTest {
                 nodes.forEach(node -> votes.put(node, 0));
                 shards.values().forEach(shard -> shard.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
                 int most = Collections.max(votes.values());
-                // A leader is never demoted, so unevenly placed leaders can leave the voters uneven. The coordinator
-                // balances leaders separately.
+                // Allow some imbalance. A leader is never demoted, so a node that leads many shards stays a voter in
+                // all of them. This test does not balance the leaders.
                 assertThat(most - Collections.min(votes.values()))
                         .as("%s", shards)
                         .isLessThanOrEqualTo(Math.max(1, mostLed()));

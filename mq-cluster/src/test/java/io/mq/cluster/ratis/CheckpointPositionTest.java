@@ -24,7 +24,7 @@ class CheckpointPositionTest {
     }
 
     @Test
-    void checkpointIsNoSnapshotBeforeRatisHasAppliedAsMuch() {
+    void checkpointAheadOfAppliedIndexIsNotReportedAsSnapshot() {
         position.advance(new LogPosition(1, 13));
         assertThat(takeSnapshot(12)).isEqualTo(RaftLog.INVALID_LOG_INDEX);
         assertThat(position.getLatestSnapshot().getIndex()).isEqualTo(5);
@@ -33,7 +33,7 @@ class CheckpointPositionTest {
     }
 
     @Test
-    void reopenedLogResumesAfterWhatIsAppliedAndKeepsWhatNoCheckpointHolds() {
+    void reopenedLogResumesAfterAppliedIndexButPurgesOnlyCheckpointedEntries() {
         assertThat(position.resumeAfter(TermIndex.valueOf(2, 13))).isEqualTo(TermIndex.valueOf(2, 13));
         position.advance(new LogPosition(1, 11));
         assertThat(takeSnapshot(20)).isEqualTo(RaftLog.INVALID_LOG_INDEX);
@@ -42,7 +42,7 @@ class CheckpointPositionTest {
     }
 
     @Test
-    void followerHoldsThePurgeBackButNeverMovesItBack() {
+    void laggingFollowerLimitsPurgeIndexButCannotLowerIt() {
         position.advance(new LogPosition(1, 20));
         position.retainAfter(10);
         assertThat(takeSnapshot(20)).isEqualTo(10);

@@ -41,12 +41,12 @@ final class CommandLedger {
 
     /** Compares the recorded results with the commands that the replicas finally applied. */
     synchronized void verify(RecordingStateMachine machine) {
-        assertThat(unexpected).as("answers that are none").isEmpty();
+        assertThat(unexpected).as("missing or invalid results").isEmpty();
         List<String> applied = machine.applied();
         Map<String, Integer> places = new HashMap<>();
         for (int i = 0; i < applied.size(); i++) {
             assertThat(places.put(applied.get(i), i))
-                    .as("first place of %s, which is at %d too", applied.get(i), i)
+                    .as("earlier position of %s, which was applied again at %d", applied.get(i), i)
                     .isNull();
         }
         assertThat(applied.stream().filter(refused::contains))
@@ -57,7 +57,7 @@ final class CommandLedger {
                     .as("acknowledged and lost")
                     .isEmpty();
             assertThat(commands.stream().map(places::get).toList())
-                    .as("places of what %s had acknowledged", producer)
+                    .as("positions of the acknowledged commands of %s", producer)
                     .isSorted();
         });
     }

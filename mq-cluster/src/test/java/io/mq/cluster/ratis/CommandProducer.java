@@ -15,15 +15,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Submits numbered commands until stopped, usually to the replica that claims to lead. Commands that are in flight
- * together go through the same replica, because there is no ordering across replicas.
+ * Submits numbered commands until stopped, usually to the replica that claims to lead. Each burst of commands goes to a
+ * single replica, because commands sent to different replicas have no defined order.
  */
 final class CommandProducer extends Thread {
 
     private static final int AT_ONCE_MAX = 8;
     private static final int IDLE_MILLIS = 20;
 
-    /** Large payloads are rare, because the state machines keep all of them in memory. */
+    /**
+     * One in this many commands has a large payload. They are kept rare, because the state machines keep all payloads
+     * in memory.
+     */
     private static final int LARGE_ONE_IN = 30;
 
     /** The timeout for a command's result. It is far longer than an isolated leader takes to step down. */
@@ -44,7 +47,7 @@ final class CommandProducer extends Thread {
         this.random = random;
     }
 
-    /** Returns when every submitted command has a result. */
+    /** Stops the producer, and waits until every submitted command has a result. */
     void end() throws InterruptedException {
         isOver = true;
         join();

@@ -60,13 +60,13 @@ class EntryContentsTest {
     }
 
     @Test
-    void payloadStaysWhileTheEnginesFileHasItsEntry() {
+    void payloadIsKeptWhileItsEntryIsInASegmentFile() {
         forgetIt();
         assertThat(contents.read(entry(ByteString.EMPTY), null)).isCompletedWithValue(PAYLOAD);
     }
 
     @Test
-    void noPowerCutBringsBackAnEntryWhosePayloadIsGone() throws IOException {
+    void powerFailureDoesNotRestoreEntryWhosePayloadWasReleased() throws IOException {
         disk.delete(ENGINES_FILE);
         forgetIt();
         assertThat(contents.bytes()).isZero();
@@ -74,9 +74,11 @@ class EntryContentsTest {
                 .isFalse();
     }
 
-    /** The log appender may have looked up the entry just before it was purged. */
+    /**
+     * Reading a purged payload is normal, because the log appender may have looked up the entry just before the purge.
+     */
     @Test
-    void payloadThatIsForgottenIsNoDamage() throws IOException {
+    void readOfPurgedPayloadIsNotReportedAsCorruption() throws IOException {
         disk.delete(ENGINES_FILE);
         forgetIt();
         assertThatExceptionOfType(UncheckedIOException.class)

@@ -22,7 +22,7 @@ class ForwardedProposalTest {
     }
 
     @Test
-    void arrivesAsItWasSent() throws IOException {
+    void proposalSurvivesEncodingRoundTrip() throws IOException {
         ForwardedProposal proposal = ForwardedProposal.decode(encoded());
         assertThat(proposal.shard()).isEqualTo("2");
         assertThat(proposal.client()).isEqualTo(client);
@@ -32,24 +32,24 @@ class ForwardedProposalTest {
     }
 
     @Test
-    void partOfOneIsAFailure() {
+    void rejectsTruncatedProposal() {
         assertThatIOException().isThrownBy(() -> ForwardedProposal.decode(Arrays.copyOf(encoded(), 12)));
     }
 
     @ParameterizedTest
     @EnumSource
-    void outcomesArriveAsTheyWereSent(ProposalOutcome outcome) throws IOException {
+    void outcomeSurvivesEncodingRoundTrip(ProposalOutcome outcome) throws IOException {
         assertThat(ProposalOutcome.decode(outcome.encoded())).isEqualTo(outcome);
     }
 
     @Test
-    void unknownOutcomesAreAFailure() {
+    void rejectsUnrecognizedOutcome() {
         assertThatIOException().isThrownBy(() -> ProposalOutcome.decode(new byte[] {99}));
         assertThatIOException().isThrownBy(() -> ProposalOutcome.decode(new byte[0]));
     }
 
     @Test
-    void errorsNameTheNextStep() {
+    void outcomesMapToErrorReasons() {
         BrokerException full = ProposalOutcome.DISK_FULL.refusal(null);
         assertThat(full.reason()).isEqualTo(Reason.DISK_FULL);
         assertThat(ProposalOutcome.NOT_LEADING.refusal(null).reason()).isEqualTo(Reason.NOT_LEADER);

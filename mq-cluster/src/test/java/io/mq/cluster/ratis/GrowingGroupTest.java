@@ -45,7 +45,7 @@ class GrowingGroupTest {
     private ReplicaGroup group;
     private Replica first;
 
-    /** Installs the first replica's checkpoint. */
+    /** Simulates a snapshot fetch by installing the first replica's checkpoint. */
     private static final class Fetching implements ShardEvents {
 
         private final List<String> senders = new CopyOnWriteArrayList<>();
@@ -92,7 +92,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void logOfASingleNodeBeginsBehindItsCheckpoint() throws IOException {
+    void logOfFormerStandaloneNodeStartsAfterItsCheckpoint() throws IOException {
         assertThat(first.machine().indexes()).hasSize(1).allMatch(index -> index > BEFORE.index());
         group.stop(first);
         Replica again = group.start("a", BEFORE);
@@ -102,7 +102,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void othersFetchASnapshotAndBecomeReplicas() throws IOException {
+    void joiningNodesFetchASnapshotAndBecomeVoters() throws IOException {
         Fetching fetching = new Fetching();
         fetching.failures.set(1);
         Replica second = group.start("b", LogPosition.START, fetching);
@@ -139,9 +139,12 @@ class GrowingGroupTest {
         assertThat(first.shard().status().voters()).containsExactlyInAnyOrder("a", "b", "c.2");
     }
 
-    /** The leader sees the former replica as unresponsive until its replacement has caught up. */
+    /**
+     * The new replica rejects requests for the old peer id, so the leader considers the old replica unresponsive while
+     * the new replica catches up.
+     */
     @Test
-    void newPeerAtTheSameAddressReplacesTheFormerOne() throws IOException {
+    void newPeerReplacesOldPeerAtTheSameAddress() throws IOException {
         group.join(group.start("b", LogPosition.START, new Fetching()));
         Replica lost = group.start("c.1", LogPosition.START, new Fetching());
         group.join(lost);
@@ -160,7 +163,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void replicaThatWasAwayForATermCatchesUp() throws IOException {
+    void replicaCatchesUpAfterMissingATerm() throws IOException {
         Replica second = group.start("b", LogPosition.START, new Fetching());
         group.join(second);
         group.join(group.start("c", LogPosition.START, new Fetching()));
@@ -176,7 +179,7 @@ class GrowingGroupTest {
     }
 
     @Test
-    void removedReplicaVotesNoMore() throws IOException {
+    void removedReplicaIsNoLongerAVoter() throws IOException {
         group.join(group.start("b", LogPosition.START, new Fetching()));
         assertThat(first.membership().remove("b")).succeedsWithin(SOON);
         assertThat(first.shard().status().voters()).containsExactlyInAnyOrder("a");
@@ -184,11 +187,11 @@ class GrowingGroupTest {
     }
 
     @Test
-    void leadershipIsHandedOverAndTaken() throws IOException {
+    void leaderChangesByTransferAndByRequestedElection() throws IOException {
         Replica second = group.start("b", LogPosition.START, new Fetching());
         group.join(second);
         group.join(group.start("c", LogPosition.START, new Fetching()));
-        // A busy machine can exceed the one-second transfer timeout.
+        // Retry, because a busy machine can exceed the one-second transfer timeout.
         await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> {

@@ -64,7 +64,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void logTakesAFewBytesOfALargeEntry() throws IOException {
+    void largeEntryIsLoggedAsPlaceholder() throws IOException {
         LogEntryProto small = entry(1, ByteString.copyFromUtf8("more than 8 bytes"));
         assertThat(entries.keep(request(small))).isEqualTo(request(small));
         AppendEntriesRequestProto logged = entries.keep(request(small, entry(2, LARGE)));
@@ -88,7 +88,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void othersTakeItInPieces() throws IOException {
+    void followerReceivesLargeEntryInChunks() throws IOException {
         LogEntryProto placeholder = kept(1);
         List<LogEntryProto> pieces = pieces(placeholder);
         assertThat(pieces).hasSize(3);
@@ -108,7 +108,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void whatHasComeDamagedIsTakenAnew() throws IOException {
+    void corruptTransferIsRejectedAndCanBeRepeated() throws IOException {
         LogEntryProto placeholder = kept(1);
         List<LogEntryProto> pieces = pieces(placeholder);
         Path file = disk.list(DIRECTORY).get(0);
@@ -134,14 +134,14 @@ class LargeEntriesTest {
      * afterwards.
      */
     @Test
-    void whatIsKeptSurvivesAPowerCut() throws IOException {
+    void storedContentSurvivesPowerFailure() throws IOException {
         LogEntryProto placeholder = kept(1);
         SimulatedDisk after = disk.afterPowerCut(Survival.NOTHING, new Random(1));
         assertThat(open(after).content(placeholder)).isEqualTo(LARGE);
     }
 
     @Test
-    void whatIsDamagedIsNotApplied() throws IOException {
+    void readOfCorruptContentFails() throws IOException {
         LogEntryProto placeholder = kept(1);
         Path file = disk.list(DIRECTORY).get(0);
         byte[] content = disk.content(file);
@@ -154,7 +154,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void whatTheLogForgetsIsDeleted() throws IOException {
+    void filesOfPurgedEntriesAreDeleted() throws IOException {
         kept(1);
         kept(3);
         assertThat(entries.bytes()).isEqualTo(2L * LARGE.size());
@@ -166,11 +166,11 @@ class LargeEntriesTest {
     }
 
     /**
-     * After a restart, the log index of each large-entry file is unknown. However, no such index exceeds the log's last
-     * index at the restart.
+     * After a restart, the log index of a large-entry file is unknown. The file is therefore kept until the log is
+     * purged beyond its last index at the restart, which is 10 here.
      */
     @Test
-    void whatIsFoundIsDeletedOnceTheLogOfThenIsForgotten() throws IOException {
+    void fileFoundAtStartupIsDeletedOnceAllEarlierEntriesArePurged() throws IOException {
         kept(1);
         entries = open(disk);
         entries.forget(5, 10);
@@ -182,7 +182,7 @@ class LargeEntriesTest {
 
     /** Simulates a node that was killed after it stored the content, but before it logged the placeholder. */
     @Test
-    void whatIsFoundAndSentAgainIsKeptAsLongAsItsEntry() throws IOException {
+    void fileResentAfterRestartIsKeptUntilItsEntryIsPurged() throws IOException {
         LogEntryProto placeholder = kept(11);
         List<LogEntryProto> pieces = pieces(placeholder);
         entries = open(disk);
@@ -211,7 +211,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void whatALeaderDoesNotFinishIsDeletedWhenTheNextOneSends() throws IOException {
+    void partialFileIsDeletedWhenAnotherEntryArrives() throws IOException {
         List<LogEntryProto> given = pieces(kept(1));
         List<LogEntryProto> next = pieces(kept(2));
         SimulatedDisk another = new SimulatedDisk();
@@ -222,7 +222,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void whatTheLogDoesNotTakeIsDeleted() throws IOException {
+    void fileOfRejectedProposalIsDeleted() throws IOException {
         ByteString placeholder = entries.keepProposed(client, 1, LARGE);
         entries.keepProposed(client, 2, LARGE);
         entries.appended(entry(1, placeholder).getStateMachineLogEntry(), () -> 7);
@@ -234,7 +234,7 @@ class LargeEntriesTest {
     }
 
     @Test
-    void whatWasNotFinishedIsDeletedAtTheStart() throws IOException {
+    void temporaryFilesAreDeletedOnOpen() throws IOException {
         entries.keep(request(pieces(kept(1)).get(0)));
         LargeEntries follower = open(disk);
         follower.forget(0, 0);

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** By default Ratis accepts 4 MiB at once. A larger entry would fail the log or depose the leader. */
+/**
+ * Tests entries above Ratis's default limit of 4 MiB. Without mq's handling, such an entry would fail the log or depose
+ * the leader.
+ */
 @Tag("slow")
 class LargestEntryTest {
 
@@ -23,12 +26,15 @@ class LargestEntryTest {
     /** The largest message that any setting permits, plus overhead. */
     private static final int LARGEST = Math.toIntExact(LimitSettings.MESSAGE_BYTES_LARGEST) + (128 << 10);
 
-    /** Too large for the segment files of a node that permits no large messages. */
+    /** An entry size that does not fit into the segment files of a node with a low message size limit. */
     private static final int LARGE = 6 << 20;
 
     private static final int OVERHEAD_BYTES = 5;
 
-    /** All replicas keep copies of the largest entries in one heap, so GC pauses last a second or two. */
+    /**
+     * A long election timeout, because GC pauses last a second or two here: all replicas keep their copies of the
+     * largest entries in the same heap.
+     */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
     @TempDir
@@ -47,7 +53,7 @@ class LargestEntryTest {
     }
 
     @Test
-    void reachesTheOthersAndOneThatWasAway() throws IOException {
+    void largestEntryReachesRunningAndRestartedFollowers() throws IOException {
         try (ReplicaGroup group = ReplicaGroup.startForwarding(directory, permitting(LARGEST), ELECTION_TIMEOUT)) {
             Replica leader = group.leader();
             Replica away = group.othersThan(leader).get(0);
@@ -63,9 +69,12 @@ class LargestEntryTest {
         }
     }
 
-    /** A node restarts with a lower limit, replicates the larger entries of the others, and then becomes leader. */
+    /**
+     * A node restarts with a lower size limit. It must still receive larger entries and, once it is the leader, send
+     * them to a follower.
+     */
     @Test
-    void isReadAndSentOnUnderAnyLimit() throws IOException {
+    void nodeWithLowerLimitStillReplicatesLargeEntries() throws IOException {
         try (ReplicaGroup group = ReplicaGroup.start(directory, permitting(LARGE))) {
             Replica first = group.leader();
             submit(first, text('a', LARGE));

@@ -7,15 +7,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Simulates a slow common pool for one replica. Ratis chains a follower's appends on that pool, and this class inserts
- * a future into the chain. Blocking the pool itself would delay every test in the process, and would have no effect on
- * two cores, where the JDK does not use the common pool.
+ * Delays one follower's log writes, as a busy common pool would. Ratis runs these writes as a chain of futures on that
+ * pool, and this class inserts an incomplete future into the chain.
+ *
+ * <p>Blocking the pool itself would delay every test in the process. It would also have no effect on two cores, where
+ * the JDK does not use the common pool.
  */
 final class LateAppends {
 
     private LateAppends() {}
 
-    /** The replica accepts appends as before, but none reaches its log until the future completes. */
+    /**
+     * Holds back the replica's log writes until {@code release} completes. The replica still accepts appends in the
+     * meantime.
+     */
     @SuppressWarnings("unchecked") // The type of the field in Ratis 3.2.2.
     static void holdUntil(Replica replica, CompletableFuture<Void> release) throws IOException {
         Object indices = field(replica.division(), "appendLogTermIndices");

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests a real follower that has accepted an append but not logged it yet. The test acts as leaders and candidates. */
+/**
+ * Tests a real follower that has accepted an append but has not written it to its log yet. The test itself sends the
+ * requests of leaders and candidates.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LateAppendsTest {
@@ -134,7 +137,7 @@ class LateAppendsTest {
     }
 
     @Test
-    void neitherPieceNorHeartbeatCommitsAnEntryThatIsAboutToBeReplaced() throws IOException {
+    void neitherChunkNorHeartbeatCommitsAnEntryThatIsAboutToBeReplaced() throws IOException {
         long index = end.getIndex() + 1;
         long term = end.getTerm() + 2;
         assertSuccess(appendAtEnd(term - 1, obsolete, end.getIndex()));
@@ -146,7 +149,7 @@ class LateAppendsTest {
                 .addEntries(firstPiece(term, index + 1))
                 .build()));
         assertThat(follower.shard().progress().commitIndex())
-                .as("after a piece")
+                .as("after a chunk")
                 .isEqualTo(end.getIndex());
         assertSuccess(server.appendEntriesAsync(request(term, accepted, index).build()));
         assertThat(follower.shard().progress().commitIndex())
@@ -160,11 +163,11 @@ class LateAppendsTest {
     }
 
     /**
-     * If the follower voted first, the old leader could commit the entry with this follower's reply, although the new
-     * leader lacks the entry.
+     * If the follower voted before writing the entry, it could elect a candidate that lacks the entry, and then
+     * acknowledge the entry to the old leader. The old leader would commit an entry that the new leader does not have.
      */
     @Test
-    void followerTakesNoPartInAnElectionBeforeItsLogHasWhatItWillAcknowledge() throws IOException {
+    void followerRejectsElectionsUntilAcceptedEntriesAreWritten() throws IOException {
         LateAppends.holdUntil(follower, pool);
         CompletableFuture<AppendEntriesReplyProto> late = appendAtEnd(end.getTerm() + 1, committed, end.getIndex());
         RequestVoteRequestProto vote = RequestVoteRequestProto.newBuilder()

@@ -13,7 +13,7 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
  * Drops or delays messages between the replicas of one process. A request on a cut link fails before the receiver
- * processes it. A response uses the link of its request.
+ * processes it. Links are one-way, but cutting the link from B to A does not affect B's responses to requests from A.
  */
 final class LinkFaults {
 

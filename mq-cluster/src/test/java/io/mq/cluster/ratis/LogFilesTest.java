@@ -40,7 +40,7 @@ class LogFilesTest {
     /** The number of preallocated zero bytes after the last entry. */
     private static final int ZEROS = 8 << 10;
 
-    /** Spans several sectors, so that a middle sector can be missing. */
+    /** A command that spans several disk sectors, so that a test can erase a sector in its middle. */
     private static final String LONG = "long" + "x".repeat(3000);
 
     private static final List<String> SUBMITTED = List.of("first", "second", LONG, "third", "last");
@@ -143,7 +143,7 @@ class LogFilesTest {
     }
 
     @Test
-    void logThatIsWholeStaysAsItIs() throws IOException {
+    void intactLogIsLeftUnchanged() throws IOException {
         prepare(log);
         assertThat(disk.content(OPEN)).isEqualTo(log);
         byte[] preallocated = upTo(log.length);
@@ -152,13 +152,13 @@ class LogFilesTest {
     }
 
     @Test
-    void lastEntryTornAtAnyByteIsCutOff() throws IOException {
+    void lastEntryTornAtAnyByteIsTruncated() throws IOException {
         for (String text : List.of("last", LONG)) {
             int begin = beginOf(text);
             int end = endOf(text);
             for (int torn = begin + 1; torn < end; torn++) {
                 if (isZeroFrom(torn, end)) {
-                    // Nothing is missing.
+                    // The bytes to cut off are zeros anyway, so the entry would not be torn.
                     continue;
                 }
                 prepare(upTo(torn));
@@ -177,7 +177,7 @@ class LogFilesTest {
     }
 
     @Test
-    void lastEntryThatEndsWithTheFileIsCutOff() throws IOException {
+    void incompleteEntryAtEndOfFileIsTruncated() throws IOException {
         int begin = beginOf(LONG);
         for (int torn = begin + 1; torn < endOf(LONG); torn++) {
             prepare(Arrays.copyOf(log, torn));
@@ -186,7 +186,7 @@ class LogFilesTest {
     }
 
     @Test
-    void lastEntryWithoutASectorIsCutOff() throws IOException {
+    void lastEntryWithMissingSectorIsTruncated() throws IOException {
         int begin = beginOf(LONG);
         byte[] content = upTo(endOf(LONG));
         int sector = (begin / 512 + 2) * 512;
@@ -196,7 +196,7 @@ class LogFilesTest {
     }
 
     @Test
-    void flippedBitOfAnyEntryButTheLastIsRefused() {
+    void rejectsBitFlipBeforeLastEntry() {
         for (int position = entries.get(0); position < fromTheEnd(1); position++) {
             assertRefused(flipped(upTo(log.length), position), position);
             assertRefused(flipped(log, position), position);
@@ -211,7 +211,7 @@ class LogFilesTest {
      * ends in a zero byte, which looks like a torn write.
      */
     @Test
-    void flippedBitOfTheLastEntryIsRefused() {
+    void rejectsBitFlipInLastEntry() {
         int end = endOf(LONG);
         assumeThat(log[end - 1]).isNotZero();
         for (int position = beginOf(LONG); position < end - 1; position++) {
@@ -221,7 +221,7 @@ class LogFilesTest {
     }
 
     @Test
-    void tornEntryBeforeAWholeOneIsRefused() {
+    void rejectsTornEntryFollowedByIntactEntry() {
         byte[] content = upTo(log.length);
         int end = endOf("third");
         Arrays.fill(content, end - 4, end, (byte) 0);
@@ -229,7 +229,7 @@ class LogFilesTest {
     }
 
     @Test
-    void entryWithoutItsBeginningIsRefused() {
+    void rejectsEntryWithMissingFirstBytes() {
         byte[] content = upTo(log.length);
         int begin = beginOf("last");
         Arrays.fill(content, begin, begin + 4, (byte) 0);
@@ -237,7 +237,7 @@ class LogFilesTest {
     }
 
     @Test
-    void missingHeaderIsRefusedWhereSomethingFollows() throws IOException {
+    void rejectsMissingHeaderOnlyIfDataFollows() throws IOException {
         byte[] content = log.clone();
         Arrays.fill(content, 0, entries.get(0), (byte) 0);
         assertRefused(content, 0);
@@ -247,7 +247,7 @@ class LogFilesTest {
     }
 
     @Test
-    void damagedClosedFileIsRefused() throws IOException {
+    void rejectsCorruptClosedSegment() throws IOException {
         int count = entries.size() - 1;
         Path closed = CURRENT.resolve("log_0-%d".formatted(count - 1));
         for (int position = 0; position < log.length; position++) {
@@ -259,7 +259,7 @@ class LogFilesTest {
     }
 
     @Test
-    void tornEntryOfAnOpenFileThatIsNotTheNewestIsRefused() throws IOException {
+    void rejectsTornEntryInOlderOpenSegment() throws IOException {
         put(CURRENT.resolve("log_inprogress_100"), log);
         assertRefused(upTo(endOf(LONG) - 10), endOf(LONG) - 10);
     }
@@ -280,9 +280,9 @@ class LogFilesTest {
         new LogFiles(disk).prepare(LOGS);
     }
 
-    /** Ratis leaves an empty file if the disk is full when it records a vote. */
+    /** Ratis leaves the vote file empty if the disk is full when it records a vote. */
     @Test
-    void nodeThatDoesNotKnowWhatItHasVotedIsRefused() throws IOException {
+    void rejectsEmptyVoteFile() throws IOException {
         Path votes = CURRENT.resolve("raft-meta");
         put(votes, "term=3\n".getBytes(StandardCharsets.US_ASCII));
         prepare(log);

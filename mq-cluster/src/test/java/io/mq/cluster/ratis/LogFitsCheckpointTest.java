@@ -40,21 +40,21 @@ class LogFitsCheckpointTest {
     }
 
     @Test
-    void logThatHasTheCheckpointsEntryStays() throws IOException {
+    void logThatMatchesCheckpointIsKept() throws IOException {
         file(10, 19, 2);
         file(20, 29, 3);
         assertThat(remaining()).containsExactlyInAnyOrder("log_10-19", "log_20-29");
     }
 
     @Test
-    void whatAnInterruptedPurgeHasLeftBeforeAGapIsDeleted() throws IOException {
+    void segmentsLeftByInterruptedPurgeAreDeleted() throws IOException {
         file(0, 9, 1);
         file(26, 29, 3);
         assertThat(remaining()).containsExactly("log_26-29");
     }
 
     @Test
-    void logThatHasAnotherEntryThereIsDeleted() throws IOException {
+    void logThatConflictsWithCheckpointIsDeleted() throws IOException {
         file(10, 19, 1);
         file(20, 29, 2);
         file(30, 39, 2);
@@ -63,7 +63,7 @@ class LogFitsCheckpointTest {
 
     /** The entries after the checkpoint must stay, because the replica may have acknowledged them. */
     @Test
-    void entriesThatALeaderHasAppendedToSuchALogStay() throws IOException {
+    void newLeadersEntriesAfterConflictingSegmentAreKept() throws IOException {
         file(20, 25, 2);
         file(26, 29, 3);
         assertThat(remaining()).containsExactly("log_26-29");

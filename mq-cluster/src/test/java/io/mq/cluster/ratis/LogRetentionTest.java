@@ -10,7 +10,7 @@ class LogRetentionTest {
     private final LogRetention retention = new LogRetention();
 
     @Test
-    void everythingIsForgottenWhereNobodyFollows() {
+    void purgesUpToCheckpointWithoutFollowers() {
         assertThat(retention.release(100, Map.of(), 0)).isEqualTo(100);
     }
 
@@ -29,7 +29,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void logThatBecomesTooLargeIsForgottenAllTheSame() {
+    void oversizedLogIsPurgedDespiteLaggingFollower() {
         assertThat(retention.release(100, Map.of("b", 40L), LogRetention.BYTES_MAX))
                 .isEqualTo(40);
         assertThat(retention.release(200, Map.of("b", 50L), LogRetention.BYTES_MAX + 1))

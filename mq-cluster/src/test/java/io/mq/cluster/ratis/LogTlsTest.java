@@ -81,7 +81,7 @@ class LogTlsTest {
     }
 
     @Test
-    void logIsSharedByNodesOfOneAuthorityAlone() throws Exception {
+    void raftPortAcceptsOnlyCertificatesFromClusterCa() throws Exception {
         try (ReplicaGroup group = ReplicaGroup.start(directory, ours)) {
             assertThat(group.leader().journal().submit(command("shared"))).succeedsWithin(SOON);
             group.awaitAgreement("shared");
@@ -95,7 +95,7 @@ class LogTlsTest {
     }
 
     @Test
-    void newCertificatesCountForConnectionsFromThenOn() throws Exception {
+    void reloadedCertificatesApplyToNewConnections() throws Exception {
         TestAuthority authority = TestAuthority.create(directory.resolve("old"));
         TestAuthority next = foreignAuthority;
         Optional<LiveCertificates> live = authority.certificates();
@@ -116,7 +116,7 @@ class LogTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"accept", "dial"})
-    void logIsReachedWithAndWithoutTlsWhileItIsSwitchedOn(String stage) throws Exception {
+    void raftPortAcceptsTlsAndPlaintextDuringMigration(String stage) throws Exception {
         try (ReplicaGroup group = ReplicaGroup.start(directory, ourAuthority.certificatesAt(stage))) {
             assertThat(group.leader().journal().submit(command("mixed"))).succeedsWithin(SOON);
 

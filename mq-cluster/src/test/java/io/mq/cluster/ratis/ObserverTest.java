@@ -93,7 +93,7 @@ class ObserverTest {
     }
 
     @Test
-    void followsAndIsNotWaitedFor() throws IOException {
+    void observerReplicatesButDoesNotCountTowardsMajority() throws IOException {
         assertAgreement("with it");
         ShardStatus status = group.leader().shard().status();
         assertThat(status.voters()).containsExactlyElementsOf(firstVoters);
@@ -105,7 +105,7 @@ class ObserverTest {
     }
 
     @Test
-    void staysWhereTheLeaderIsGone() throws IOException {
+    void observerSurvivesLeaderFailure() throws IOException {
         awaitObserver(observer);
         Replica gone = group.leader();
         group.stop(gone);
@@ -114,9 +114,12 @@ class ObserverTest {
         assertThat(observer.journal().isHealthy()).isTrue();
     }
 
-    /** A demoted replica acts as a voter until its log is reopened, and learns of the demotion in an election. */
+    /**
+     * A demoted replica still acts as a voter until its log is reopened. When it is isolated, it starts an election,
+     * and Ratis closes its log.
+     */
     @Test
-    void isOpenedAgainWhereItStoodForElection() throws IOException {
+    void demotedReplicaReopensAsObserverAfterStartingElection() throws IOException {
         Replica leader = group.leader();
         Replica demoted = followerOf(leader);
         assertThat(leader.membership().changeVoters(Optional.empty(), Optional.of(demoted.id())))
@@ -133,7 +136,7 @@ class ObserverTest {
     }
 
     @Test
-    void isGivenTheVoteOfAnotherWhichObservesFromThenOn() throws IOException {
+    void observerAndVoterCanSwapRoles() throws IOException {
         awaitObserver(observer);
         Replica leader = group.leader();
         Replica other = followerOf(leader);
@@ -150,7 +153,7 @@ class ObserverTest {
         assertAgreement("led by another voter");
         assertThat(group.leader()).isNotSameAs(other);
         assertThat(other.shard().isOpen()).isTrue();
-        // Both remaining voters are needed until the old leader returns.
+        // Restart the old leader, so that the group has all three voters again.
         Replica again = group.start(leader.id(), LogPosition.START);
         assertAgreement("all again");
         assertThat(again.shard().status().voters()).contains("d").doesNotContain(other.id());
@@ -161,7 +164,7 @@ class ObserverTest {
      * without that vote.
      */
     @Test
-    void votesWhereItWasGivenTheVoteBeforeItWasOpenedAsAnObserver() throws IOException {
+    void observerPromotedRightAfterJoiningCanVote() throws IOException {
         Replica late = group.start("e");
         group.join(late, VOTERS);
         publish("everywhere");
@@ -179,9 +182,12 @@ class ObserverTest {
         assertAgreement("led by one that it voted for");
     }
 
-    /** The replica still acts as a voter, and learns of its demotion when it requests votes. */
+    /**
+     * The replica missed its demotion, so it still acts as a voter. It finds out when the other replicas reject its
+     * vote requests.
+     */
     @Test
-    void isOpenedAgainWhereItWasAwayWhenItLostItsVote() throws IOException {
+    void replicaDemotedWhileIsolatedReopensAsObserver() throws IOException {
         awaitObserver(observer);
         Replica leader = group.leader();
         Replica away = followerOf(leader);
@@ -200,7 +206,7 @@ class ObserverTest {
     }
 
     @Test
-    void voterThatIsGoneIsReplacedAndObservesWhenItIsBack() throws IOException {
+    void stoppedVoterIsReplacedAndRestartsAsObserver() throws IOException {
         awaitObserver(observer);
         Replica leader = group.leader();
         Replica gone = followerOf(leader);
@@ -216,9 +222,12 @@ class ObserverTest {
         assertAgreement("two of three again");
     }
 
-    /** Ratis cannot open a log while it receives requests for that log. */
+    /**
+     * Ratis fails to open a log that receives a request at that moment, so mq must reject requests during the
+     * reopening.
+     */
     @Test
-    void isOpenedAgainWhileOthersGoOnSending() throws Exception {
+    void logCanBeReopenedWhileLeaderSendsEntries() throws Exception {
         awaitObserver(observer);
         AtomicBoolean isOver = new AtomicBoolean();
         Thread publishing = new Thread(() -> {
@@ -238,7 +247,7 @@ class ObserverTest {
     }
 
     @Test
-    void leaderKeepsItsVote() throws IOException {
+    void rejectsDemotingLeaderOrPromotingUnknownReplica() throws IOException {
         Replica leader = group.leader();
         assertThat(leader.membership().changeVoters(Optional.empty(), Optional.of(leader.id())))
                 .failsWithin(SOON)

@@ -63,14 +63,14 @@ class PayloadLogTest {
     }
 
     @Test
-    void takesNoDiskBeforeThereIsAPayload() throws IOException {
+    void createsNoFilesBeforeFirstPayload() throws IOException {
         log.forget(10);
         assertThat(disk.exists(DIRECTORY)).isFalse();
         assertThat(log.read(entry(1))).isEmpty();
     }
 
     @Test
-    void whatWaitsIsReadFromMemoryAndSharesAForce() throws IOException {
+    void queuedPayloadsAreReadableAndShareOneFsync() throws IOException {
         List<Runnable> writer = new ArrayList<>();
         List<Operation> operations = new ArrayList<>();
         disk.setHook((operation, path) -> operations.add(operation));
@@ -89,7 +89,7 @@ class PayloadLogTest {
 
     /** The tested operations include creating, overwriting and deleting files. */
     @Test
-    void powerCutAtAnyOperationLeavesWhatWasAnswered() throws IOException {
+    void acknowledgedPayloadsSurvivePowerFailureAtAnyOperation() throws IOException {
         Random random = new Random(31);
         long[] kept = {1, 0};
         int[] cuts = {0};
@@ -112,7 +112,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void entryOfAnotherTermTakesThePlaceOfOneThatWasCutOff() throws IOException {
+    void entryOfLaterTermCanReuseTruncatedIndex() throws IOException {
         TermIndex later = TermIndex.valueOf(2, 2);
         append(1, 3);
         assertThat(append(later)).isCompleted();
@@ -122,7 +122,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void ofTwoRecordsOfAnEntryTheIntactOneCounts() throws IOException {
+    void intactCopyOfDuplicateRecordIsUsed() throws IOException {
         append(1, 1);
         log = open(disk);
         append(1, 1);
@@ -135,7 +135,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void flippedBitIsNeverReadAsAPayload() throws IOException {
+    void recordWithFlippedBitIsNeverReturned() throws IOException {
         append(1, 1);
         Path file = disk.files().get(0);
         for (long bit = 0; bit < 8 * disk.size(file); bit += 5) {
@@ -147,7 +147,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void forgottenFilesAreWrittenOverAndWhatIsLeftInThemDoesNotCount() throws IOException {
+    void purgedFilesAreRecycledAndStaleRecordsIgnored() throws IOException {
         append(1, 7);
         log.forget(6);
         assertThat(log.read(entry(3))).isEmpty();
@@ -161,7 +161,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void filesThatWereNotNeededAgainAreDeleted() throws IOException {
+    void unusedSpareFilesAreDeletedAtNextPurge() throws IOException {
         append(1, 7);
         log.forget(8);
         assertThat(log.bytes()).isZero();
@@ -176,7 +176,7 @@ class PayloadLogTest {
      * use.
      */
     @Test
-    void filesOfAnEarlierProcessAreNeitherAddedToNorUsedAgain() throws IOException {
+    void filesFromBeforeRestartAreNeitherAppendedToNorRecycled() throws IOException {
         append(1, 1);
         Path earlier = disk.files().get(0);
         log = open(disk);
@@ -187,7 +187,7 @@ class PayloadLogTest {
     }
 
     @Test
-    void nothingIsWrittenAfterAFailedForce() {
+    void nothingIsWrittenAfterFailedFsync() {
         append(1, 1);
         disk.setHook((operation, path) -> {
             if (operation == Operation.FORCE) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Simulates a power failure. Copies the files of a running replica, and restores the copy after the replica stops. */
 final class PowerCut {
 
-    /** Ratis relies on locking this file, not on its existence. */
+    /** Ratis's lock file. It need not be copied, because Ratis creates it if it is missing. */
     private static final String LOCK = "in_use.lock";
 
     private final Path files;
@@ -29,7 +29,10 @@ final class PowerCut {
         this.image = image;
     }
 
-    /** Copies the current files. No log fsync may be running, but votes may be written concurrently. */
+    /**
+     * Copies the replica's current files. The caller must ensure that the log is not being fsynced. Ratis may write its
+     * vote file during the copy.
+     */
     static PowerCut of(Path files) throws IOException {
         PowerCut cut = new PowerCut(files, files.resolveSibling(files.getFileName() + ".image"));
         while (true) {
@@ -60,7 +63,10 @@ final class PowerCut {
         return 0;
     }
 
-    /** Simulates a torn write by appending a prefix of the last entry, because those bytes have a valid format. */
+    /**
+     * Simulates a torn write by appending an incomplete copy of the last entry. Unlike random bytes, the copy starts
+     * like a real entry.
+     */
     private static int tear(Path file, Random random) throws IOException {
         byte[] content = Files.readAllBytes(file);
         SegmentFrames frames = new SegmentFrames(content);

@@ -22,7 +22,7 @@ class RaftJournalConcurrencyTest extends JournalConcurrencyContract {
 
     private int journals;
 
-    /** Few attempts are made, because each attempt needs an election. */
+    /** Keeps the number of attempts low, because each attempt waits for an election. */
     @Override
     protected int closingAttempts() {
         return 4;

@@ -24,19 +24,22 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RatisFaultInjectionTest {
 
-    /** The first ten seeds take every kind of step at least once. */
+    /** The number of seeds to run. Together, the first ten seeds cover every kind of step. */
     private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 10);
 
     private static final long FIRST = Long.getLong("mq.fire.first", 1);
 
-    /** Seeds run concurrently because they mostly wait for elections and for Ratis threads to stop. */
+    /**
+     * The number of seeds that run concurrently. It can exceed the number of cores, because a run mostly waits for
+     * elections and for Ratis threads to stop.
+     */
     private static final int AT_ONCE = 8;
 
     @TempDir
     private Path directory;
 
     @Test
-    void nothingAcknowledgedIsLostAndAllReplicasApplyTheSame() throws Exception {
+    void acknowledgedCommandsSurviveFaultsAndReplicasAgree() throws Exception {
         Long single = Long.getLong("mq.fire.seed");
         LongStream seeds = single == null ? LongStream.range(FIRST, FIRST + SEEDS) : LongStream.of(single);
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);

@@ -10,7 +10,10 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.junit.jupiter.api.Test;
 
-/** Checks Ratis settings whose absence other tests cannot detect, such as those that matter only in a power failure. */
+/**
+ * Checks the Ratis settings that could be wrong without any other test failing, such as those that matter only in a
+ * power failure.
+ */
 class RatisPropertiesTest {
 
     private final RaftProperties properties = properties(1);
@@ -30,7 +33,7 @@ class RatisPropertiesTest {
     }
 
     @Test
-    void nothingIsAcknowledgedBeforeTheForceOfTheLog() {
+    void logIsFsyncedBeforeAcknowledgement() {
         assertThat(Log.unsafeFlushEnabled(properties)).isFalse();
         assertThat(Log.asyncFlushEnabled(properties)).isFalse();
         assertThat(Log.forceSyncNum(properties)).isPositive();
@@ -38,20 +41,20 @@ class RatisPropertiesTest {
 
     /** If an entry were written first, a power failure could leave the entry without its payload. */
     @Test
-    void noEntryIsWrittenBeforeItsPayloadIsForced() {
+    void payloadIsFsyncedBeforeItsEntryIsWritten() {
         assertThat(Log.StateMachineData.sync(properties)).isTrue();
     }
 
-    /** If each shard had its own allowance, the required heap would grow with the number of shards. */
+    /** If each shard had its own full-sized cache, the required heap would grow with the number of shards. */
     @Test
-    void shardsShareWhatLogsKeepInMemory() {
+    void segmentCacheIsDividedAmongShards() {
         assertThat(16 * Log.segmentCacheSizeMax(properties(16)).getSize())
                 .isLessThanOrEqualTo(Log.segmentCacheSizeMax(properties).getSize());
     }
 
     /** Each append can be as large as the largest entry, and a follower that catches up holds all of them in memory. */
     @Test
-    void aLeaderSendsFewAppendsAtOnce() {
+    void leaderHasAtMostTwoOutstandingAppends() {
         assertThat(GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties))
                 .isLessThanOrEqualTo(2);
     }

@@ -38,7 +38,10 @@ final class ReplicaFaultSchedule {
     /** The time allowed for a command while there is a leader. */
     private static final Duration PROGRESS_MAX = Duration.ofSeconds(2);
 
-    /** Some recovery steps appear twice, so that they are drawn as often as the faults that they undo. */
+    /**
+     * The faults and repairs from which a schedule picks at random. Some repairs have two constants, so that they are
+     * picked about as often as the faults that they undo.
+     */
     private enum Step {
         CUT,
         CUT_BOTH_WAYS,
@@ -247,7 +250,7 @@ final class ReplicaFaultSchedule {
         }
     }
 
-    /** The delay can span several elections. */
+    /** Delays the log writes of these replicas by a random time, which can span several elections. */
     private void delayAppends(List<Replica> replicas, Random own) throws IOException {
         for (Replica each : replicas) {
             int millis = own.nextInt(APPEND_DELAY_MILLIS_MAX);
@@ -262,7 +265,8 @@ final class ReplicaFaultSchedule {
             note("submit a large entry to %s", id);
             String text = "large:" + steps.size() + " ".repeat(ReplicaGroup.LARGE_ENTRY_BYTES);
             String remembered = RecordingStateMachine.remembered(text);
-            // The commands are unordered, so each counts as a separate producer.
+            // The ledger checks the order of each producer's commands. Large commands have no defined order, so record
+            // each under its own producer name.
             var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
         }
     }
@@ -292,8 +296,8 @@ final class ReplicaFaultSchedule {
             int torn = cut.getValue().restoreTorn(own);
             note("  %s has torn %d bytes", cut.getKey(), torn);
         }
-        // The links were cut to hide these replicas' last actions from the other replicas. Restoring the links also
-        // undoes cuts made by earlier steps.
+        // Restore the links that losePower() cut to keep the stopping replicas from reaching the others. This also
+        // restores any of their links that earlier steps had cut.
         well.forEach(each -> ids.forEach(other -> {
             LinkFaults.restore(each.id(), other);
             LinkFaults.restore(other, each.id());
@@ -329,14 +333,15 @@ final class ReplicaFaultSchedule {
     }
 
     /**
-     * Waits for progress after recovery. An operation that was in flight during a fault can still make a replica's log
-     * fail. That replica is restarted, as an operator would do.
+     * Waits until a command is acknowledged after the faults have been repaired. A replica's log can still fail now,
+     * from an operation that started during a fault. Such a replica is restarted, as an operator would do.
      */
     private void awaitProgress() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).until(() -> {
             startWhatHasFailed();
             reopenWhereDue();
-            // A replica that has failed in the meantime may be needed to elect a leader.
+            // Do not block until there is a leader. The election may need a replica that has just failed, which only
+            // the next poll restarts.
             Optional<Replica> leader = ReplicaGroup.leaderNow(group.running());
             return leader.isPresent()
                     && leader.get()
@@ -370,7 +375,8 @@ final class ReplicaFaultSchedule {
 
     private void awaitAgreement() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
-            // An injected fsync error stops a replica only at its next write, so restart stopped replicas again.
+            // Keep restarting failed replicas, because an injected fsync error takes effect only at a replica's next
+            // write.
             startWhatHasFailed();
             reopenWhereDue();
             assertThat(group.running().stream()

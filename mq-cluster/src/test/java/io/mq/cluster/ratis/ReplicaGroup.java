@@ -39,15 +39,21 @@ final class ReplicaGroup implements Closeable {
 
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
 
-    /** Too large for the segment files under {@link #CONFIG}, so that followers receive the entry in chunks. */
+    /**
+     * An entry size that is too large for the segment files under {@link #CONFIG}, so that followers receive the entry
+     * in chunks.
+     */
     static final int LARGE_ENTRY_BYTES = Payloads.BYTES_MAX + 1;
 
-    /** Permits large, chunked entries in the journal, as if a node with a higher limit had proposed them. */
+    /**
+     * Journal limits that are higher than the limits given to Ratis. They let a test submit large, chunked entries, as
+     * a node with a higher size limit would.
+     */
     private static final RaftJournalConfig WITH_LARGE_ENTRIES = new RaftJournalConfig(4 << 20, 64 << 10, 16 << 20, 4);
 
     /**
-     * Tests rely on a stable leader, and a leader steps down if it gets no response for twice this time. The default is
-     * too short when other tests share the CPUs.
+     * A long election timeout, because the tests rely on a stable leader. A leader steps down if it gets no response
+     * for twice this time, which happens with the default when other tests share the CPUs.
      */
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -80,7 +86,10 @@ final class ReplicaGroup implements Closeable {
             RecordingStateMachine machine,
             JournalCounts counts) {
 
-        /** Returns whether all entries are either fsynced or blocked at the gate. The gate must be closed. */
+        /**
+         * Returns whether no fsync is running, because all entries are either fsynced or blocked by the fsync gate. The
+         * gate must be shut.
+         */
         boolean isForcingNothing() throws IOException {
             RaftLog log = division().getRaftLog();
             try {
@@ -108,7 +117,7 @@ final class ReplicaGroup implements Closeable {
             }
         }
 
-        /** Waits for the internal entries that Ratis writes after a command. */
+        /** Waits until the log has stopped growing. Ratis may append internal entries after a command. */
         void awaitQuiet() {
             AtomicLong last = new AtomicLong(-1);
             await().atMost(SOON).during(Duration.ofMillis(300)).until(() -> {
@@ -203,7 +212,10 @@ final class ReplicaGroup implements Closeable {
         return start(directory, newIds(), certificates, ELECTION_TIMEOUT, CONFIG, false);
     }
 
-    /** Starts a group. Its ids must be unique in this process if its links are to be cut independently. */
+    /**
+     * Starts a group with the given replica ids. The ids must be unique in this process, or cutting a link would affect
+     * other groups too.
+     */
     static ReplicaGroup start(Path directory, List<String> ids, Duration electionTimeout) throws IOException {
         return start(directory, ids, Optional.empty(), electionTimeout, CONFIG, false);
     }
@@ -254,7 +266,7 @@ final class ReplicaGroup implements Closeable {
     /** Adds a replica that has no log yet. It becomes an observer if the group already has {@code votersMax} voters. */
     void join(Replica replica, int votersMax) throws IOException {
         replica.shard().await();
-        // On a slow machine the leader may be deposed before it has added the replica.
+        // Retry, because on a slow machine the leader may be deposed before it has added the replica.
         await().atMost(SOON).ignoreExceptions().until(() -> {
             leader().membership()
                     .add(replica.id(), address(replica.id()), Optional.empty(), votersMax)
@@ -350,9 +362,10 @@ final class ReplicaGroup implements Closeable {
     }
 
     /**
-     * Stops a member without notifying the others. If the member's log has failed, a Ratis thread outlives the stop and
-     * could truncate what the member appends after a restart. The files are then replaced with copies, which that
-     * thread does not have open.
+     * Stops a member without notifying the others.
+     *
+     * <p>If the member's log has failed, its files are also replaced with copies. After such a failure, a Ratis thread
+     * keeps running with the old files open, and could truncate entries that the restarted member appends.
      */
     void stop(Replica replica) {
         boolean hasFailed = !replica.journal().isHealthy();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicaGroupTest {
 
-    /** Longer than a leader takes to consider a silent follower unreachable. */
+    /** A wait that is long enough for the leader to consider a follower unresponsive. */
     private static final int SILENT_MILLIS = 3_000;
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -65,7 +65,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void allApplyTheSameInTheSameOrder() {
+    void replicasApplySameCommandsInSameOrder() {
         Replica leader = group.leader();
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
         commands(2000).forEach(each -> futures.add(leader.journal().submit(each)));
@@ -81,7 +81,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void eachCountsWhatItAppliesAndTheLeaderHowLongItTook() {
+    void allReplicasCountAppliedCommandsAndLeaderMeasuresCommitTime() {
         Replica leader = group.leader();
         submit(leader, "first");
         submit(leader, "last");
@@ -98,7 +98,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void followerRefusesAndNamesTheLeader() {
+    void followerRejectsProposalAndReportsTheLeader() {
         Replica leader = group.leader();
         submit(leader, "first");
         for (Replica follower : group.othersThan(leader)) {
@@ -120,7 +120,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void whatWasAcknowledgedSurvivesItsLeader() throws IOException {
+    void acknowledgedCommandSurvivesLeaderFailure() throws IOException {
         Replica first = group.leader();
         submit(first, "before");
         group.stop(first);
@@ -133,7 +133,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void restartedReplicaGoesOnBehindItsCheckpoint() throws IOException {
+    void restartedReplicaResumesAfterItsCheckpoint() throws IOException {
         Replica leader = group.leader();
         submit(leader, "covered");
         group.awaitAgreement("covered");
@@ -150,7 +150,7 @@ class ReplicaGroupTest {
 
     /** Simulates a node that is killed after it installed a snapshot, but before Ratis learned of it. */
     @Test
-    void replicaGoesOnBehindACheckpointThatIsAheadOfItsLog() throws IOException {
+    void replicaResumesAfterCheckpointThatIsAheadOfItsLog() throws IOException {
         Replica leader = group.leader();
         submit(leader, "logged");
         group.awaitAgreement("logged");
@@ -174,10 +174,10 @@ class ReplicaGroupTest {
      * commit index.
      */
     @Test
-    void replicaGoesOnThatTakesACheckpointRightAfterReopeningItsLog() throws IOException {
+    void replicationContinuesWhenCheckpointImmediatelyFollowsReopen() throws IOException {
         Replica follower = group.leader();
         submit(follower, "in the first file");
-        // A new term begins a new file, so that the first file can be purged.
+        // Change the leader. The new term starts a new segment file, so the first file can be purged.
         Replica leader = group.othersThan(follower).get(0);
         group.handOverTo(leader);
         submit(leader, "in the second");
@@ -197,8 +197,8 @@ class ReplicaGroupTest {
                 .getStorageDir()
                 .getCurrentDir()
                 .toPath();
-        // Also wait for the purged file to be deleted. Ratis first advances the log's start index, and never deletes
-        // the file if it is stopped before the deletion.
+        // Wait until the purged file is really deleted. Ratis advances the log's start index before it deletes the
+        // file, and stopping it in between would leave the file behind.
         await().atMost(SOON).until(() -> {
             follower.journal().release(checkpoint);
             return follower.division().getRaftLog().getStartIndex() > 0
@@ -212,11 +212,14 @@ class ReplicaGroupTest {
                 .hasMessageContaining("the checkpoint holds only the entries before 0");
     }
 
-    /** Ratis takes no snapshot, and so purges nothing, if its latest snapshot already covers all applied entries. */
+    /**
+     * Ratis purges only after taking a snapshot, and skips the snapshot if its latest one covers all applied entries.
+     * An idle follower must purge its log nevertheless.
+     */
     @Test
-    void followerThatHasNothingToDoForgetsWhatIsCheckpointed() throws IOException {
+    void idleFollowerPurgesCheckpointedEntries() throws IOException {
         Replica leader = group.leader();
-        // These entries are too small for the payload log.
+        // Keep the entries below the threshold of the payload log, so that they fill the Ratis segment files.
         for (int i = 0; i < 70; i++) {
             submit(leader, i + "x".repeat(60_000));
         }
@@ -235,7 +238,7 @@ class ReplicaGroupTest {
 
     /** Ratis alone would reject all proposals until the transfer times out, and every caller would have to retry. */
     @Test
-    void proposalsWaitWhileALeaderTriesToHandOver() throws IOException {
+    void proposalsWaitDuringLeadershipTransfer() throws IOException {
         Replica leader = group.leader();
         Replica slow = group.othersThan(leader).get(0);
         slow.gate().shut();
@@ -249,11 +252,11 @@ class ReplicaGroupTest {
     }
 
     /**
-     * Normally the response to a later entry would show that the followers have this entry. In this test, there is no
-     * later entry.
+     * Normally the reply to a later entry makes up for a lost reply. Here there is no later entry, so the leader must
+     * resend the entry.
      */
     @Test
-    void entryWhoseAnswersAreLostIsCommittedAllTheSame() throws IOException {
+    void entryIsCommittedDespiteLostReplies() throws IOException {
         Replica leader = group.leader();
         submit(leader, "answered");
         group.awaitAgreement("answered");
@@ -292,7 +295,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void leaderThatReachesNobodyAcknowledgesNothingAndIsOverruled() {
+    void entryOfIsolatedLeaderIsNotAcknowledgedAndIsOverwritten() {
         Replica cutOff = group.leader();
         submit(cutOff, "before");
         group.isolate(cutOff);
@@ -308,7 +311,7 @@ class ReplicaGroupTest {
 
     /** Ratis alone would not retry, so the follower would receive nothing more. */
     @Test
-    void sendingThatFailsOnceGoesOn() {
+    void replicationResumesAfterSendFailure() {
         Replica leader = group.leader();
         submit(leader, "before");
         group.awaitAgreement("before");
@@ -322,7 +325,7 @@ class ReplicaGroupTest {
 
     /** If the leader kept sending, it would reread the entries from its log for as long as the follower is down. */
     @Test
-    void aFollowerThatIsGoneIsSentNoEntries() throws InterruptedException {
+    void leaderSendsNoEntriesToUnresponsiveFollower() throws InterruptedException {
         Replica leader = group.leader();
         Replica gone = group.othersThan(leader).get(0);
         int before = SendFailures.countOfEntriesSent(leader.id(), gone.id());
@@ -342,9 +345,12 @@ class ReplicaGroupTest {
         assertThat(SendFailures.countOfEntriesSent(leader.id(), gone.id())).isGreaterThan(sent);
     }
 
-    /** The thread that reconnects also detects the leader, so it must not block for 3 s. */
+    /**
+     * Reconnecting runs on the maintenance thread, which also tracks the leader. It must therefore skip Ratis's 3 s
+     * wait for each old connection.
+     */
     @Test
-    void reconnectingWaitsForNoOldConnectionAndLosesNothing() {
+    void reconnectDoesNotBlockAndReplicationContinues() {
         Replica leader = group.leader();
         submit(leader, "before");
         CompletableFuture<Boolean> leftInterrupted = CompletableFuture.supplyAsync(() -> {
@@ -357,7 +363,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void replicaWhoseLogFailsLeavesAndTheOthersGoOn() {
+    void groupContinuesWithoutReplicaWhoseLogFailed() {
         Replica failing = group.leader();
         submit(failing, "before");
         // Wait for Ratis's internal entries, so that the failure hits the test's command and not one of those entries.
@@ -376,7 +382,7 @@ class ReplicaGroupTest {
     }
 
     @Test
-    void acknowledgementWaitsForTheDisksOfAMajority() {
+    void acknowledgementWaitsForFsyncOnAMajority() {
         Replica leader = group.leader();
         submit(leader, "before");
         List<Replica> followers = group.othersThan(leader);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Reproduces scenarios in which other Raft implementations have lost or invented entries. {@link ReplicaGroupTest}
- * covers one more: an entry on only one of three replicas is not acknowledged.
+ * covers a further scenario, in which an entry that only one of three replicas has must not be acknowledged.
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
@@ -55,7 +55,7 @@ class ReplicaSafetyTest {
     /** The maximum size of a command. */
     private static final int COMMAND_BYTES = 256 << 10;
 
-    /** More than Ratis sends in one request. */
+    /** Enough commands that Ratis needs more than one request to send them. */
     private static final int COMMANDS = 24;
 
     private static final RaftJournalConfig CONFIG =
@@ -96,7 +96,7 @@ class ReplicaSafetyTest {
     }
 
     @Test
-    void termDoesNotGoBackOverAPowerCut() throws IOException {
+    void termDoesNotDecreaseAfterPowerFailure() throws IOException {
         for (int i = 0; i < 3; i++) {
             Replica leader = group.leader();
             submit(leader, "before" + i);
@@ -126,7 +126,7 @@ class ReplicaSafetyTest {
     }
 
     @Test
-    void replicaThatRejoinsDoesNotApplyWhatItCouldNotCommit() throws IOException {
+    void rejoiningReplicaDoesNotApplyItsUncommittedEntry() throws IOException {
         Replica cutOff = group.leader();
         submit(cutOff, "before");
         group.awaitAgreement("before");
@@ -152,7 +152,7 @@ class ReplicaSafetyTest {
 
     /** After a failed fsync the file may appear to contain the entry, and still lose it later. */
     @Test
-    void entryWhoseForceFailedIsNotAcknowledgedWhenItIsSentAgain() throws IOException {
+    void resentEntryIsNotAcknowledgedAfterFailedFsync() throws IOException {
         Replica leader = group.leader();
         submit(leader, "before");
         group.awaitAgreement("before");
@@ -177,9 +177,9 @@ class ReplicaSafetyTest {
     }
 
     /**
-     * See Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, 5.4.2 and figure 8. A leader's
-     * entries of an earlier term reach a majority, but a replica with an entry of an intermediate term still overwrites
-     * them.
+     * A leader replicates entries of an earlier term to a majority. They must not count as committed, because a replica
+     * with an entry of a newer term can still be elected and overwrite them. See Ongaro and Ousterhout, In Search of an
+     * Understandable Consensus Algorithm, 5.4.2 and figure 8.
      */
     @Test
     void entryOfAnEarlierTermIsNotCommittedByReachingAMajority() throws IOException {
@@ -222,7 +222,7 @@ class ReplicaSafetyTest {
                 .until(() -> first.machine().applied().size() == 1
                         && third.machine().applied().size() == 1);
 
-        // The third replica elects the second, and discards those entries.
+        // The third replica elects the second, and discards the entries that it got from the first.
         group.isolate(first);
         LinkFaults.restore(second.id(), third.id());
         LinkFaults.restore(third.id(), second.id());
@@ -240,7 +240,7 @@ class ReplicaSafetyTest {
      * still writing the first request.
      */
     @Test
-    void aFollowerThatIsSentMoreWhileItWritesSaysNoMoreThanItHas() throws Exception {
+    void followerAcknowledgesOnlyWrittenEntriesWhenAppendsOverlap() throws Exception {
         Replica leader = group.leader();
         Replica follower = quietFollowerOf(leader);
         follower.gate().shut();
@@ -262,7 +262,7 @@ class ReplicaSafetyTest {
 
     /** After one failed append, Ratis fails every later append with the same error until the log is reopened. */
     @Test
-    void aFollowerThatCouldNotAppendOnceIsOpenedAgainAndCatchesUp() throws IOException {
+    void followerReopensLogAndCatchesUpAfterFailedAppend() throws IOException {
         Replica leader = group.leader();
         Replica follower = quietFollowerOf(leader);
         assertThat(follower.shard().whyToReopen()).isEmpty();

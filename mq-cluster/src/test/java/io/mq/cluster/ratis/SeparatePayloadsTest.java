@@ -95,7 +95,7 @@ class SeparatePayloadsTest {
     }
 
     @Test
-    void areAppliedAfterARestartAndSentToAReplicaThatWasAway() throws IOException {
+    void payloadsAreAppliedAfterRestartAndSentToLaggingReplica() throws IOException {
         Replica leader = group.leader();
         Replica away = group.othersThan(leader).get(0);
         Replica other = group.othersThan(leader).get(1);
@@ -115,7 +115,7 @@ class SeparatePayloadsTest {
     }
 
     @Test
-    void replicaThatKeepsThemWholeFollowsAndLeadsTheOthers() throws IOException {
+    void replicaWithInlinePayloadsCanFollowAndLead() throws IOException {
         Replica leader = group.leader();
         Replica away = group.othersThan(leader).get(0);
         Replica before = group.othersThan(leader).get(1);
@@ -133,7 +133,7 @@ class SeparatePayloadsTest {
     }
 
     @Test
-    void areDeletedWhenTheLogHasForgottenTheirEntries() {
+    void payloadsAreDeletedWhenTheirEntriesArePurged() {
         Replica leader = group.leader();
         submit(leader, 150);
         awaitAllApplied();
@@ -149,7 +149,7 @@ class SeparatePayloadsTest {
     }
 
     @Test
-    void damagedOneIsNotApplied() throws IOException {
+    void corruptPayloadIsNotApplied() throws IOException {
         Replica leader = group.leader();
         submit(leader, 1);
         awaitAllApplied();
@@ -165,7 +165,7 @@ class SeparatePayloadsTest {
     }
 
     @Test
-    void leaderWithADamagedOneLeavesAndAnotherSendsIt() throws IOException {
+    void leaderWithCorruptPayloadFailsAndNewLeaderSendsIntactCopy() throws IOException {
         Replica leader = group.leader();
         Replica away = group.othersThan(leader).get(0);
         group.stop(away);

@@ -108,7 +108,8 @@ final class SingleReplica {
     List<String> recoverableAfter(long index) throws IOException {
         RecordingStateMachine machine = new RecordingStateMachine();
         if (!journal.isHealthy()) {
-            // A failed replica closes its log on another thread, and the log is unreadable until that finishes.
+            // Wait until the failed replica has closed its log, which it does on another thread. The log cannot be read
+            // before that.
             await().atMost(SOON).until(() -> division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
         }
         if (node.server().getLifeCycleState() == LifeCycle.State.RUNNING

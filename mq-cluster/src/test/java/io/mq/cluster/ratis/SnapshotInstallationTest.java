@@ -37,7 +37,7 @@ class SnapshotInstallationTest {
 
     private ReplicaGroup group;
 
-    /** This replica never purges its log. */
+    /** The third replica, which never purges its log. */
     private Replica other;
 
     private Replica behind;
@@ -50,7 +50,7 @@ class SnapshotInstallationTest {
         Replica away = group.othersThan(leader).get(0);
         other = group.othersThan(leader).get(1);
         group.stop(away);
-        // These entries are too small for the payload log.
+        // Keep the entries below the threshold of the payload log, so that they fill the Ratis segment files.
         for (int i = 0; i < 70; i++) {
             submit(i + "x".repeat(60_000));
         }
@@ -85,7 +85,7 @@ class SnapshotInstallationTest {
     }
 
     @Test
-    void followerGoesOnThatTakesACheckpointOfItsOwnMeanwhile() {
+    void followerCatchesUpDespiteCheckpointDuringInstallation() {
         behind.journal().release(checkpoint);
         await().pollDelay(A_WHILE).until(() -> fetched.complete(checkpoint));
 
@@ -95,7 +95,7 @@ class SnapshotInstallationTest {
     }
 
     @Test
-    void logIsOpenedAgainWhereANewLeaderDoesNotAskForIt() throws IOException {
+    void logIsReopenedWhenNewLeaderDoesNotRepeatSnapshotRequest() throws IOException {
         group.handOverTo(other);
         fetched.complete(checkpoint);
         submit("after");

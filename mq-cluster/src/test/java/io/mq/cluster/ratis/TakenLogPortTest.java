@@ -12,15 +12,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A port conflict must be detected early, because Ratis would terminate the process. */
+/**
+ * Checks that a Raft port that is already in use is detected before Ratis starts, because Ratis would terminate the
+ * process.
+ */
 class TakenLogPortTest {
 
     @TempDir
     private Path directory;
 
-    /** Another process can take the port after startup, while the node waits for its peers. */
+    /**
+     * The port is checked again just before Ratis starts, because another process can take it while the node waits for
+     * its peers.
+     */
     @Test
-    void logDoesNotStart() throws IOException {
+    void startFailsWhenRaftPortIsInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RatisNode node = new RatisNode(new RatisConfig(
                         "a",

@@ -29,7 +29,7 @@ class TermHistoryTest {
     }
 
     @Test
-    void entryHasTheTermOfTheLastThatWasNotedUpToIt() throws IOException {
+    void termIsLookedUpFromNearestRecordedIndexAtOrBelow() throws IOException {
         terms.note(1, 10);
         terms.note(1, 11);
         terms.note(3, 15);
@@ -40,14 +40,14 @@ class TermHistoryTest {
     }
 
     @Test
-    void nothingIsKnownBeforeTheFirst() throws IOException {
+    void termIsUnknownBeforeFirstRecordedIndex() throws IOException {
         assertThat(terms.termOf(5)).isEmpty();
         terms.note(2, 6);
         assertThat(terms.termOf(5)).isEmpty();
     }
 
     @Test
-    void restartForgetsNothingAndReadsTheLogAgainWithoutHarm() throws IOException {
+    void historySurvivesRestartAndReplay() throws IOException {
         terms.note(1, 10);
         terms.note(3, 15);
         terms = open();
@@ -60,8 +60,8 @@ class TermHistoryTest {
     }
 
     @Test
-    void oldestAreForgottenInTheEnd() throws IOException {
-        // A real disk takes seconds for the two fsyncs of each term.
+    void oldestTermIsDroppedWhenLimitIsExceeded() throws IOException {
+        // Use a simulated disk. Each term costs two fsyncs, which would add up to seconds on a real disk.
         SimulatedDisk disk = new SimulatedDisk();
         Path file = Path.of("/raft/terms");
         disk.createDirectories(file.getParent());
@@ -74,7 +74,7 @@ class TermHistoryTest {
     }
 
     @Test
-    void damageIsNamed() throws IOException {
+    void corruptFileIsReported() throws IOException {
         Files.writeString(directory.resolve("terms"), "what=ever");
         assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining("terms is damaged");
     }

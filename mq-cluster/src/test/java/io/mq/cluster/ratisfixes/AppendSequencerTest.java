@@ -37,7 +37,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 
-/** Uses a mock Ratis server whose responses the test controls. */
+/** Tests the ordering of appends against a mock Ratis server, whose responses the test controls. */
 class AppendSequencerTest {
 
     private static final RaftPeerId SELF = RaftPeerId.valueOf("n1.1");
@@ -151,7 +151,7 @@ class AppendSequencerTest {
     }
 
     @Test
-    void whatBeginsTheSameWaitsUntilTheOtherIsWrittenAndIsNotOvertaken() throws IOException {
+    void overlappingAppendWaitsAndIsNotOvertaken() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> shorter = append(1, 2);
         CompletableFuture<AppendEntriesReplyProto> longer = append(1, 5);
         CompletableFuture<AppendEntriesReplyProto> behind = append(6, 7);
@@ -164,7 +164,10 @@ class AppendSequencerTest {
         assertThat(behind).isNotDone();
     }
 
-    /** The old leader's append may be about to replace the entry that precedes the new leader's append. */
+    /**
+     * The new leader's append must wait, because it is validated against the preceding entry, which the old leader's
+     * append may be about to replace.
+     */
     @Test
     void appendOfAnotherTermWaitsThoughItDoesNotOverlap() throws IOException {
         var earlier = server.appendEntriesAsync(request(1, 2).setLeaderTerm(2).build());
@@ -184,7 +187,7 @@ class AppendSequencerTest {
     }
 
     @Test
-    void appendsDoNotPileUpAtAReplicaThatWritesNothing() throws IOException {
+    void rejectsAppendWhenTooManyAreUnfinished() throws IOException {
         for (int index = 0; index < AppendSequencer.UNFINISHED_MAX; index++) {
             assertThat(append(index, index)).isNotDone();
         }
@@ -193,9 +196,9 @@ class AppendSequencerTest {
         assertThat(append(20, 20)).isNotDone();
     }
 
-    /** Ratis drops unwritten entries without completing their futures. */
+    /** When Ratis installs a snapshot, it drops unwritten entries and never completes their futures. */
     @Test
-    void nothingWaitsForWhatACheckpointHasReplaced() throws IOException {
+    void snapshotInstallationFailsUnfinishedAppends() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> dropped = append(1, 9);
         CompletableFuture<AppendEntriesReplyProto> waiting = append(1, 9);
         server.installSnapshot(InstallSnapshotRequestProto.newBuilder()
@@ -254,7 +257,7 @@ class AppendSequencerTest {
     }
 
     @Test
-    void whatAReplicaHasToApplyItAppliesBeforeItTakesMore() throws IOException {
+    void appendsWaitUntilCommittedEntriesAreApplied() throws IOException {
         committed = 9;
         var first = append(1, 2);
         var second = append(3, 4);
@@ -270,7 +273,7 @@ class AppendSequencerTest {
 
     /** Uncommitted entries must not block the next append, because that append may be needed to commit them. */
     @Test
-    void whatIsNotCommittedIsInNothingsWay() throws IOException {
+    void uncommittedEntriesDoNotBlockAppends() throws IOException {
         committed = 1;
         applied = 1;
         var first = append(2, 5);
@@ -279,9 +282,12 @@ class AppendSequencerTest {
         assertThat(List.of(first, second)).allSatisfy(each -> assertThat(each).isNotDone());
     }
 
-    /** Ratis itself rejects the requests to a closed replica. */
+    /**
+     * A closed replica applies nothing, so waiting appends would wait forever. They are passed on to Ratis, which
+     * rejects them.
+     */
     @Test
-    void aReplicaThatIsClosedAppliesNothingMoreAndNothingWaitsForIt() throws IOException {
+    void waitingAppendsAreReleasedWhenReplicaCloses() throws IOException {
         committed = 9;
         var first = append(1, 2);
         var second = append(3, 4);

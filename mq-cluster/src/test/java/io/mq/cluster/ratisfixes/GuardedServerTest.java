@@ -23,7 +23,9 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 
-/** The node's previous peer id was {@code n3.1}, at the same address. */
+/**
+ * Tests the request checks on a node whose peer id has changed from {@code n3.1} to {@code n3.2} at the same address.
+ */
 class GuardedServerTest {
 
     /** The requests that reached Ratis. */
@@ -101,9 +103,9 @@ class GuardedServerTest {
         assertThat(asked).isEmpty();
     }
 
-    /** Ratis cannot open a log while it receives requests for that log. */
+    /** Requests must be rejected, because Ratis fails to open a log that receives a request at that moment. */
     @Test
-    void nothingComesToAReplicaWhoseLogIsNotOpen() throws IOException {
+    void rejectsRequestsWhileLogIsNotOpen() throws IOException {
         isTakingRequests = false;
         assertThatIOException()
                 .isThrownBy(() -> server.appendEntriesAsync(append("n3.2")))

@@ -28,8 +28,8 @@ import java.util.Map;
 final class AuditTail {
 
     /**
-     * The number of bytes first read from the end of a file. The number is doubled until the read covers enough lines.
-     * A line has about 200 bytes.
+     * How many bytes to read from the end of a file at first. The amount is doubled until it contains enough lines,
+     * which have about 200 bytes each.
      */
     private static final int SPAN_BYTES_MIN = 32 << 10;
 

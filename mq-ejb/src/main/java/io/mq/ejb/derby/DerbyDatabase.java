@@ -59,8 +59,8 @@ final class DerbyDatabase implements Closeable {
     }
 
     /**
-     * Creates the database under a temporary name, fsyncs it and renames it. A crash during creation in place would
-     * leave a directory that Derby can neither open nor recreate.
+     * Creates the database under a temporary name, fsyncs it and renames it. If it were created under its final name, a
+     * crash could leave a partial directory that Derby can neither open nor recreate.
      */
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);

@@ -26,14 +26,18 @@ final class DerbyFailures {
     private static final List<String> SYSTEM_ERRORS =
             List.of("Permission denied", "Read-only file system", "Too many open files");
 
-    /** Limits the quoted error message. Derby may append a page dump, which can contain password hashes. */
+    /**
+     * The maximum length of a Derby message that mq quotes in its own errors. Derby may append a page dump, which can
+     * contain password hashes.
+     */
     private static final int MESSAGE_CHARS_MAX = 300;
 
     private DerbyFailures() {}
 
     /**
-     * Reports any Derby failure as a full disk if the disk is full. Derby may swallow ENOSPC and fail later with an
-     * error that looks like corruption. Real corruption is reported once there is space again.
+     * Throws a disk-full exception if Derby has failed while the disk is full, whatever error Derby reported. Derby may
+     * swallow ENOSPC and fail later with an error that looks like corruption. If the database really is corrupt, that
+     * is reported once there is space again.
      */
     static void throwIfDiskFull(Path database, Exception failure) throws DiskFullException {
         if (failure instanceof SQLException

@@ -53,7 +53,7 @@ final class DerbyInspection {
             if (Files.isDirectory(path)) {
                 Files.createDirectories(copy);
             } else if (!path.toString().endsWith(".lck")) {
-                // A lock file would make the copy look as if another process had it open.
+                // Lock files are skipped, because they would make the copy look as if another process had it open.
                 try (InputStream content = Files.newInputStream(path)) {
                     Files.copy(content, copy);
                 }

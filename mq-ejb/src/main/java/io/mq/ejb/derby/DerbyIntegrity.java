@@ -38,7 +38,10 @@ final class DerbyIntegrity {
 
     private static final String BAD_CHECKSUM = "XSDG2";
 
-    /** @param pages the number of used and free pages, without allocation pages and preallocated pages */
+    /**
+     * @param pages the number of used pages plus free pages. It excludes preallocated pages and allocation pages, in
+     *     which Derby tracks the file's space.
+     */
     private record Container(Path file, int pageBytes, long pages) {}
 
     private DerbyIntegrity() {}
@@ -49,9 +52,9 @@ final class DerbyIntegrity {
         try {
             verify(containers);
         } catch (SQLException | IOException unconfirmed) {
-            // The mismatch may be harmless: Derby may not have written the page yet, or may be writing it now. Verify
-            // again after a Derby checkpoint and a shutdown, when the files are final. Request the checkpoint
-            // explicitly, so that a full disk is reported.
+            // The checksum mismatch may be harmless, because Derby may not have finished writing the page. Make Derby
+            // flush its pages and shut down, and then verify again. The flush (a Derby checkpoint) is requested
+            // explicitly, because the shutdown alone would not report a full disk.
             database.transact(connection -> {
                 try (Statement statement = connection.createStatement()) {
                     return statement.execute("CALL SYSCS_UTIL.SYSCS_CHECKPOINT_DATABASE()");
@@ -81,8 +84,9 @@ final class DerbyIntegrity {
     }
 
     /**
-     * Returns the key that matches a table or index between the file query and the size query. The name in the second
-     * column is used only for indexes, because the two queries report different names for tables.
+     * Returns the key on which the rows of the {@code FILES} and {@code SIZES} queries are joined: the table id, plus
+     * the name if the row is for an index. A table's name cannot be used, because the two queries report different
+     * names for it.
      */
     private static String key(ResultSet row) throws SQLException {
         return row.getString(1) + (row.getBoolean(3) ? row.getString(2) : "");
@@ -102,7 +106,8 @@ final class DerbyIntegrity {
                                 BAD_CHECKSUM);
                     }
                     if (ByteBuffer.wrap(page).getInt() == allocationFormat) {
-                        // A large file has further allocation pages after its first page. The page count excludes them.
+                        // This is one of the extra allocation pages of a large file. The page count excludes them, so
+                        // read one more page.
                         last++;
                     }
                 }

@@ -16,9 +16,8 @@ final class NumberTable extends CheckpointTable<String, Long> {
     }
 
     /**
-     * Requires a schema that version 0.3.0 cannot open once the feature level reaches that of release 0.4. Version
-     * 0.3.0 does not check a checkpoint's feature level, so only the schema stops it from opening a checkpoint that is
-     * too new.
+     * Forces a schema upgrade when the feature level reaches that of release 0.4. This keeps version 0.3.0 from opening
+     * a checkpoint that is too new for it: 0.3.0 rejects an unknown schema, but does not check the feature level.
      */
     @Override
     int schemaFor(String name, Long number) {

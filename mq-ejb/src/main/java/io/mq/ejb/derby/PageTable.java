@@ -7,7 +7,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/** Stores pages of state as byte arrays. The SQL table has the same name as the {@link StateTable}. */
+/**
+ * Stores state that is serialized in pages, such as queue backlogs and delay indexes, with one row per page. The SQL
+ * table has the same name as the {@link StateTable}.
+ */
 final class PageTable extends CheckpointTable<PageKey, ByteBuffer> {
     private static final int SINCE = 11;
 

@@ -170,7 +170,8 @@ public final class JwtUsers implements ExternalUsers, Closeable {
             try {
                 roles.add(Subject.requireValidName("role", name));
             } catch (BrokerException e) {
-                // The token may include roles for other applications, with arbitrary names.
+                // Skip the invalid name instead of rejecting the token, because the role may be meant for another
+                // application.
                 return;
             }
         });

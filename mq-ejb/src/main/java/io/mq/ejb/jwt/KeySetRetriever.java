@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Loads a JWK set from a file or over HTTP, with a deadline for the whole response. The Nimbus retriever limits only
- * each read, so a slowly arriving response could block it indefinitely.
+ * Loads a JWK set from a file or over HTTP, with a deadline for the whole response. The retriever of the Nimbus library
+ * has only a timeout per read, so a slowly arriving response could block it indefinitely.
  */
 final class KeySetRetriever implements ResourceRetriever {
 

@@ -24,9 +24,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds an identity provider's current signing keys. A Nimbus JWK source loads and caches the keys, and rate-limits the
- * loads. The source blocks, and authentication runs on event loops, so a dedicated thread calls the source. If a load
- * fails, the previous keys stay in use.
+ * Holds an identity provider's current signing keys. A JWK source from the Nimbus library loads and caches the keys,
+ * and rate-limits the loads. Loading runs on a dedicated thread, because it would block the event loops on which calls
+ * are authenticated. If a load fails, the previous keys stay in use.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -80,7 +80,8 @@ final class ProviderKeys implements Closeable {
 
     /**
      * @param timeout the timeout for one response from the provider
-     * @param reloadInterval tokens signed with unknown keys cause at most two loads per interval of this length
+     * @param reloadInterval the rate limit for the reloads that tokens with unknown keys trigger: at most two loads per
+     *     interval
      */
     static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
         try {

@@ -42,7 +42,7 @@ public class HealthChecks {
         return () -> answer(BrokerHealth::isReady);
     }
 
-    /** Reports UP as soon as the broker exists. The application cannot start without it. */
+    /** Reports UP as soon as the broker has been created. */
     @Produces
     @Startup
     HealthCheck started() {

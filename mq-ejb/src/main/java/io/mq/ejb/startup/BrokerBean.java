@@ -135,8 +135,8 @@ public class BrokerBean {
     }
 
     /**
-     * Requires node certificates in a cluster with authentication. A forwarded call names its user, and the receiving
-     * node trusts that name only if the forwarding node is authenticated.
+     * Fails if a cluster has authentication enabled but no node certificates. When a node forwards a call, it passes on
+     * the caller's user name. The receiving node trusts that name only if the sender has a node certificate.
      */
     private void requireNodesThatKnowEachOther(Optional<ClusterConfig> cluster) {
         boolean isSigningIn = configuration.get(AccessSettings.SIGN_IN) != SignIn.OFF;
@@ -156,12 +156,13 @@ public class BrokerBean {
     }
 
     /**
-     * Returns the users of the container's identity stores. Passwords are checked on an mq thread, so the stores are
-     * called through a contextual proxy that provides JNDI and CDI.
+     * Returns an authenticator that uses the container's identity stores. Passwords are checked on an mq thread, which
+     * has no access to JNDI and CDI. The stores are therefore called through a contextual proxy, which provides both.
      */
     @SuppressWarnings("BanJNDI") // The name is constant. Injection would start the service even without stores.
     private ExternalUsers containerUsers() {
-        // Check for a store, because the container provides a handler even if the application has no store.
+        // Look for an IdentityStore rather than an IdentityStoreHandler, because the container always provides a
+        // handler.
         if (beans.select(IdentityStore.class).isUnsatisfied()) {
             return ExternalUsers.NONE;
         }

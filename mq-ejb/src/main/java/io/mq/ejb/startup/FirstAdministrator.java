@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates the initial administrator from a file. Either {@code mq secure} wrote that file to the data directory, or a
- * setting names it. The user is created once for the whole cluster, through an ordinary journal command.
+ * Creates the initial administrator from a file. The file is either written to the data directory by {@code mq secure},
+ * or configured in a setting. The user is created once for the whole cluster, through an ordinary journal command.
  */
 final class FirstAdministrator {
 
@@ -91,9 +91,9 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates the user unless the administrator file was already applied, and then deletes the file. A user's origin
-     * identifies the file that created the user. This node's state may be stale, so the state machine checks the origin
-     * again.
+     * Creates the administrator and then deletes the administrator file. Skips the creation if the file was already
+     * applied, which is the case if the stored user's origin equals the file's id. This node's state may be stale, so
+     * the state machine repeats that check.
      */
     private void admit() {
         boolean isDone = broker.accessEntries()
@@ -124,7 +124,8 @@ final class FirstAdministrator {
     }
 
     /**
-     * Stores the user. If the data was written by a version that did not support users, raises the feature level first.
+     * Stores the user. First raises the feature level if it is too low to support users, as it is for data written by
+     * an old version.
      */
     private CompletableFuture<Boolean> put(Expected expected) {
         CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY

@@ -6,7 +6,10 @@ import java.util.logging.Logger;
 /** Sets the level of mq's loggers. */
 final class LogLevel {
 
-    /** A strong reference. The log manager holds loggers weakly, so the level would otherwise be lost at a GC. */
+    /**
+     * The parent of all mq loggers. The log manager holds loggers only weakly, so without this field a GC could discard
+     * the logger and its level.
+     */
     private static final Logger MQ = Logger.getLogger("io.mq");
 
     private LogLevel() {}

@@ -158,7 +158,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void lastNodeThatMayLeadIsNotDrained() {
+    void rejectsDrainingLastEligibleNode() {
         done(at("n1").drain("n1"));
         done(at("n1").drain("n2"));
 
@@ -171,7 +171,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void removedNodesAreOutForGoodAndComeBackWithEmptyHands() throws IOException {
+    void removedNodeCanRejoinOnlyWithEmptyDataDirectory() throws IOException {
         cluster.publish("before");
         String removed = leader();
         String asked = follower();
@@ -189,7 +189,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void nodeThatWasRemovedWhileItWasAwayFindsOut() throws IOException {
+    void nodeRemovedWhileStoppedDetectsItsRemoval() throws IOException {
         String leader = leader();
         String removed = follower();
         cluster.stop(removed);
@@ -202,7 +202,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void whatWouldLoseTheMajorityIsRefused() throws IOException {
+    void rejectsOperationsThatRiskMajorityOrHaveInvalidTarget() throws IOException {
         String leader = leader();
         String lost = follower();
         cluster.stop(lost);
@@ -222,13 +222,13 @@ class ClusterOperationsTest {
     }
 
     /**
-     * Two nodes that cannot see each other may have different coordinators. Neither coordinator may depose a reachable
-     * leader.
+     * A follower loses the leader from its JGroups view, but still receives its Raft traffic. The follower must keep
+     * using that leader, and no election may start.
      */
     @Test
-    void leaderThatIsOutOfViewAndHeardFromIsFoundAllTheSame() throws IOException {
+    void leaderOutsideTheViewIsStillUsedWhileItSendsHeartbeats() throws IOException {
         String leader = leader();
-        // The third node is the coordinator, and sees all nodes.
+        // Choose a follower other than n1, so that the coordinator n1 still sees all nodes.
         String follower = leader.equals("n3") ? "n2" : "n3";
         ClusterNode clusterNode = cluster.node(follower).clusterNode();
         long term = shardAt(follower).term();
@@ -245,7 +245,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void nodeThatSeesTheLeaderDoesNotStandForElection() throws IOException {
+    void nodeIgnoresElectionRequestWhileLeaderIsReachable() throws IOException {
         String follower = follower();
         ShardStatus before = shardAt(follower);
         cluster.ask(follower, new NodeRequest.StartElection("0", before.leader().orElseThrow()));
@@ -262,7 +262,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void nodesReplicasAndMetricsAreShown() throws IOException {
+    void descriptionAndMetricsReportNodesAndReplicas() throws IOException {
         cluster.publish("one");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(cluster.describe()).satisfies(description -> {
@@ -310,7 +310,7 @@ class ClusterOperationsTest {
     }
 
     @Test
-    void followerShowsTrafficAndMembersOfOthersAndWhoIsSilent() throws IOException {
+    void followerReportsClusterWideTrafficGroupMembersAndUnreachableNodes() throws IOException {
         String asked = follower();
         Sampler sampler = cluster.node(asked).broker().sampler();
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {

@@ -19,7 +19,7 @@ class DamagedMessagesTest {
     private Path directory;
 
     @Test
-    void anotherNodeLeadsThatCanReadThem() throws IOException {
+    void leadershipMovesOffNodeWithCorruptMessages() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             for (String nodeId : List.of("n1", "n2", "n3")) {
                 cluster.start(nodeId, directory.resolve(nodeId));

@@ -34,7 +34,7 @@ class DivergedReplicaTest {
     private Path directory;
 
     @Test
-    void divergedReplicaIsNamedAndDoesNotLeadAlsoAfterARestart() throws IOException {
+    void divergedReplicaIsReportedAndCannotLeadEvenAfterRestart() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             cluster.set("mq.checkpoint.interval", "1s");
             NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
@@ -52,8 +52,8 @@ class DivergedReplicaTest {
             cluster.start("n3", directory.resolve("n3"));
             cluster.publish("after");
 
-            // Wait for the final verdict. While one healthy replica lags, the other two replicas report only a
-            // mismatch, possibly at another index.
+            // Wait until n3 reports that it has diverged before reading the index. While a healthy replica lags, no
+            // checksum has a majority, and the mismatch may be reported at a different index.
             awaitBarred(cluster, "the replica of shard 0 has diverged");
             assertThat(statistics(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"
@@ -67,7 +67,8 @@ class DivergedReplicaTest {
             long term = statistics(cluster, "n1").term();
             String peer = PropertiesFile.read(new NioDisk(), directory.resolve("n3/cluster.properties"))
                     .getProperty("peer-id");
-            // The handover fails if the replica steps down before the old leader has heard from it.
+            // Force leadership onto the diverged replica, and retry only while the term is unchanged. The request can
+            // fail although the transfer happened, if the replica steps down before the old leader hears from it.
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 if (statistics(cluster, "n1").term() == term) {
                     cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.HandOver("0", peer));

@@ -20,7 +20,7 @@ class FullDiskTest {
     private Path directory;
 
     @Test
-    void anotherNodeLeads() throws IOException {
+    void leadershipMovesOffNodeWithFullDisk() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             cluster.startWithFullDisk("n1", directory.resolve("n1"));
             for (String nodeId : List.of("n2", "n3")) {

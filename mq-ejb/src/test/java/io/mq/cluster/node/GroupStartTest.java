@@ -29,7 +29,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a group's start position survives a change of its coordinator, with one shard and with several. */
+/**
+ * Checks that a consumer group's start position survives a change of the group coordinator, with one shard and with
+ * several.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class GroupStartTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InitialSnapshotTest {
 
     @Test
-    void takesNoMoreASecondThanTheNodeMay(@TempDir Path directory) throws IOException {
+    void snapshotFetchIsRateLimited(@TempDir Path directory) throws IOException {
         LocalCluster.storeAlone(directory.resolve("n1"), Collections.nCopies(10, "x".repeat(400 << 10)));
         try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
             cluster.start("n1", directory.resolve("n1"));

@@ -184,7 +184,7 @@ final class LocalCluster implements Closeable {
         return network.ask(nodeId, request.encoded(), SOON).join();
     }
 
-    /** Publishes at the leader, and retries until there is one. */
+    /** Publishes a message at the leader, and retries until that succeeds. */
     void publish(String payload) {
         await().atMost(SOON).ignoreExceptions().until(() -> {
             publish(leader().broker, payload);
@@ -206,8 +206,8 @@ final class LocalCluster implements Closeable {
     }
 
     /**
-     * Stops all nodes in parallel. Ratis takes up to a second to close each log, and three seconds for each connection
-     * to a running node.
+     * Stops all nodes in parallel, because stopping is slow. Ratis takes up to a second to close each log, and three
+     * seconds for each connection to a running node.
      */
     void stopAll() {
         List<Node> nodes = List.copyOf(running.values());

@@ -135,9 +135,9 @@ class ShardsTest {
     }
 
     @Test
-    void whatOneNodeSendsStaysInOrder() {
+    void publishesFromOneNodeStayInOrder() {
         create("n2", "lines");
-        // Every publish stream starts with this call.
+        // Open the producer first, as every publish stream does.
         broker("n1").batchPublisher().start(ProducerOpenRequest.of("lines", 0)).join();
         List<CompletableFuture<Published>> sent = new ArrayList<>();
         List<String> texts = new ArrayList<>();
@@ -154,7 +154,7 @@ class ShardsTest {
     }
 
     @Test
-    void topicsAreKnownEverywhereOnceOneNodeSaysSo() {
+    void acknowledgedTopicChangesAreVisibleOnAllNodes() {
         for (int i = 0; i < 20; i++) {
             String topic = "topic-" + i;
             create(NODES.get(i % 3), topic);
@@ -221,11 +221,11 @@ class ShardsTest {
     }
 
     @Test
-    void groupsMoveAndCommitInAllShards() {
+    void groupCommitsOffsetsAndSeeksAcrossAllShards() {
         create("n1", "grouped");
         String groupCoordinator = leaderOf(0);
-        // In production, topic creation is forwarded to this node. The test bypasses the forwarding, so the node must
-        // catch up before it knows the topic.
+        // Wait until the group coordinator knows the topic. In production, topics are created on that node, but this
+        // test has created the topic directly on n1.
         assertThat(broker(groupCoordinator).caughtUp()).succeedsWithin(SOON);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             publish("n1", "grouped", partition, "one").join();
@@ -246,7 +246,7 @@ class ShardsTest {
     }
 
     @Test
-    void othersTakeOverWhatAStoppedNodeHasLedAndItComesBackForItsShare() throws IOException {
+    void leadershipFailsOverAndIsRebalancedWhenNodeReturns() throws IOException {
         create("n1", "taken-over");
         cluster.stop("n2");
         await().atMost(SOON)

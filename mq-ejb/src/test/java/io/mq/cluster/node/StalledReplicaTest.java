@@ -68,7 +68,7 @@ class StalledReplicaTest {
     }
 
     @Test
-    void successorIsAFitVoterWithTheWholeLog() {
+    void successorIsAHealthyCaughtUpVoter() {
         NodeInfo complete = NodeInfos.of("complete");
         List<NodeInfo> unsuitable = List.of(
                 NodeInfos.of("leader"), NodeInfos.of("behind"), NodeInfos.of("observer"), complete.withFitness(false));
@@ -89,7 +89,7 @@ class StalledReplicaTest {
 
     @Test
     @Tag("slow")
-    void replicaThatHasFailedIsGivenNoLeadership() throws IOException {
+    void rejectsLeadershipTransferToFailedReplica() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             Broker failed = startThree(cluster);
             diskAnswers.completeExceptionally(new IOException("Input/output error"));
@@ -101,7 +101,7 @@ class StalledReplicaTest {
 
     @Test
     @Tag("slow")
-    void failsHealthAndLeadsNothingUntilItAppliesAgain() throws IOException {
+    void stalledReplicaIsNotReadyAndCannotLeadUntilItRecovers() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             Broker stalled = startThree(cluster);
             await().atMost(SOON)

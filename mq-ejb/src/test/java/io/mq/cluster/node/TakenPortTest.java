@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A port conflict must be detected early, because Ratis would terminate the process. */
+/**
+ * Checks that a Raft port that is already in use is detected before Ratis starts, because Ratis would terminate the
+ * process.
+ */
 @Tag("slow")
 class TakenPortTest {
 
@@ -19,7 +22,7 @@ class TakenPortTest {
     private Path directory;
 
     @Test
-    void nodeDoesNotStart() throws IOException {
+    void nodeDoesNotStartWhenRaftPortIsInUse() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1");
                 ServerSocket taken = new ServerSocket(cluster.logPort("n1"), 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> cluster.start("n1", directory))

@@ -47,7 +47,7 @@ class UpgradeTest {
     }
 
     @Test
-    void levelRisesOnlyOnceAllNodesKnowIt() {
+    void featureLevelRisesOnlyWhenAllNodesSupportIt() {
         assertThat(cluster.describe().featureLevel()).isEqualTo(FeatureLevels.FIRST);
         assertThat(cluster.describe().featureLevelKnown()).isEqualTo(FeatureLevels.NEWEST);
         assertThat(refusalOfUpgrade().reason()).isEqualTo(Reason.NODE_NOT_READY);
@@ -64,7 +64,7 @@ class UpgradeTest {
     }
 
     @Test
-    void nodeBelowTheLevelIsRefusedWithTheReason() throws IOException {
+    void nodeBelowFeatureLevelCannotJoinAndReasonIsReported() throws IOException {
         cluster.setOld("n3", false);
         upgrade();
         cluster.stop("n3");

@@ -56,8 +56,8 @@ class VotersTest {
     }
 
     /**
-     * Waits until each shard has three voters, the remaining nodes observe, and the nodes' numbers of votes differ by
-     * at most one.
+     * Waits until each shard has three voters, and all other nodes are its observers. The voters must also be balanced:
+     * no node votes in two more shards than another node.
      */
     private void awaitVoters(List<String> nodes) {
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
@@ -89,7 +89,7 @@ class VotersTest {
         return cluster.node(nodeId).broker().cluster();
     }
 
-    /** Returns the first node that has the given roles, in shard order. */
+    /** Returns the first node that has {@code roles[0]} in shard 0, {@code roles[1]} in shard 1, and so on. */
     private String nodeWith(Role... roles) {
         List<Shard> shards = cluster.describe().shards();
         return NODES.stream()
@@ -101,7 +101,7 @@ class VotersTest {
     }
 
     @Test
-    void placeOfAVoterThatIsRemovedIsTaken() {
+    void observerReplacesRemovedVoter() {
         cluster.publish("before");
         String observer = nodeWith(Role.OBSERVER);
         assertThat(at(observer).transfer("0", observer))
@@ -123,11 +123,10 @@ class VotersTest {
         cluster.publish("after");
     }
 
-    /** A commit does not wait for the third voter. */
     @Test
-    void twoOfThreeVotersSufficeAndTheObserversFollow() throws IOException {
+    void publishSucceedsWithOneVoterAndOneObserverDown() throws IOException {
         cluster.publish("before");
-        // Choose the nodes so that the other shard also loses only one voter.
+        // Choose the two nodes to stop so that each shard loses at most one voter.
         String voter = nodeWith(Role.FOLLOWER, Role.OBSERVER);
         String observer = nodeWith(Role.OBSERVER);
         cluster.stop(voter);

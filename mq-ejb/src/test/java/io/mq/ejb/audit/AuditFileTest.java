@@ -24,7 +24,7 @@ class AuditFileTest {
     }
 
     @Test
-    void eachEventIsALineWhateverItSays() throws IOException {
+    void eachEventIsOneLineEvenWithSpecialCharacters() throws IOException {
         Path directory = root.resolve("100 % sure");
         try (AuditFile audit = AuditFile.open(directory, 1 << 20)) {
             audit.add(event("a\"b\n{\"user\":\"root\"}", "topic 'x'\r\u2028"));
@@ -72,7 +72,7 @@ class AuditFileTest {
     }
 
     @Test
-    void gapsAreShownToTheReader() throws IOException {
+    void droppedAndCorruptEventsAreReportedAsGaps() throws IOException {
         Files.writeString(
                 root.resolve("audit.0.jsonl"), "{\"time\":\"2026-01-01T00:00:00Z\",\"missing\":7}\n{\"time\":\"20");
         try (AuditFile audit = AuditFile.open(root, 1 << 20)) {

@@ -62,8 +62,8 @@ class DamagedDataDirectoryTest {
                     .publish(new PublishRequest(
                             TOPIC, OptionalInt.empty(), ShardDataFixture.record("m"), false, Optional.empty()))
                     .join();
-            // Derby reads an index's root page to plan any query. Add enough rows for the index to have other pages
-            // too.
+            // Add enough rows for the index to have more than its root page. Derby reads the root page to plan any
+            // query, so it would notice damage there without mq's check.
             for (int i = 0; i < 100; i++) {
                 User user = new User("indexed".repeat(8) + i, Optional.empty(), Set.of(), "");
                 broker.accessEntries().put(user.toEntry(), Expected.NOTHING).join();
@@ -133,7 +133,7 @@ class DamagedDataDirectoryTest {
     }
 
     @Test
-    void inspectionOfASoundDatabaseChangesNothing() throws IOException {
+    void inspectionOfIntactDatabaseChangesNothing() throws IOException {
         Map<Path, String> before = contents(root);
 
         assertThat(inspect()).isZero();
@@ -153,14 +153,14 @@ class DamagedDataDirectoryTest {
     }
 
     @Test
-    void flippedBitInATableIsNamed() throws IOException {
+    void flippedBitInATableIsReported() throws IOException {
         flipBit(filesWith(TOPIC).get(0), TOPIC);
 
         assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
     }
 
     @Test
-    void flippedBitInAnIndexIsNamed() throws IOException {
+    void flippedBitInAnIndexIsReported() throws IOException {
         flipBit(filesWith("indexed").get(1), "indexed");
 
         assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
@@ -168,7 +168,7 @@ class DamagedDataDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing", "truncated", "zeroed", "first page"})
-    void otherDamageToAnIndexIsNamed(String damage) throws IOException {
+    void missingOrCorruptIndexFileIsReported(String damage) throws IOException {
         Path index = filesWith("indexed").get(1);
         byte[] content = Files.readAllBytes(index);
         byte[] upToRoot = Arrays.copyOf(content, 2 * 4096);
@@ -186,14 +186,14 @@ class DamagedDataDirectoryTest {
     }
 
     @Test
-    void missingFileOfATableIsNamed() throws IOException {
+    void missingTableFileIsReported() throws IOException {
         Files.delete(filesWith(TOPIC).get(0));
 
         assertRefusedAndNamed("the checkpoint database is damaged");
     }
 
     @Test
-    void missingServicePropertiesAreNamed() throws IOException {
+    void missingServicePropertiesAreReported() throws IOException {
         Files.delete(root.resolve("checkpoint/derby/service.properties"));
 
         assertRefusedAndNamed("the checkpoint database is damaged");
@@ -205,7 +205,7 @@ class DamagedDataDirectoryTest {
         "journal, the journal is missing",
         "checkpoint journal, 'checkpoint is missing'"
     })
-    void partsThatWereMovedAsideAreNamedAndCanBePutBack(String parts, String finding) throws IOException {
+    void missingCheckpointOrJournalIsReportedAndCanBeRestored(String parts, String finding) throws IOException {
         for (String part : parts.split(" ")) {
             Files.move(root.resolve(part), root.resolve(part + ".aside"));
         }

@@ -47,9 +47,12 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         return new TemplateCheckpointStore(directory);
     }
 
-    /** Offsets are written last, so the rest of the save has reached Derby when it fails. */
+    /**
+     * The save fails on a group offset. Offsets are written after topics and logs, so those changes have reached Derby
+     * and must be rolled back.
+     */
     @Test
-    void saveThatFailsHalfwayLeavesWhatWasThere() throws IOException {
+    void failedSaveIsRolledBack() throws IOException {
         Topic orders = topic(1, "orders");
         Topic other = topic(2, "other");
         GroupOffset before = new GroupOffset("g", orders.partition(0), 1, "before", Instant.EPOCH);
@@ -90,10 +93,13 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         assertThat(Files.exists(Path.of("derby.log"))).isFalse();
     }
 
-    /** Development builds of 0.2.0 wrote these schemas, before idempotent producers and before validate_compressed. */
+    /**
+     * Development builds of 0.2.0 wrote these schemas. Schema 1 predates idempotent producers, and schema 2 predates
+     * the {@code validate_compressed} column.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void storeOfAnEarlierSchemaIsUpgradedWithAllThatIsInIt(int schema) throws IOException, SQLException {
+    void olderSchemaIsUpgradedWithoutDataLoss(int schema) throws IOException, SQLException {
         Path directory = temporary.resolve("old");
         createEarlier(directory, schema);
         Topic orders = topic(1, "orders");
@@ -112,11 +118,11 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
     }
 
     /**
-     * Version 0.3.0 could journal a user with very large roles, but could not save that user to Derby. That version
-     * cannot open a schema above 11, so the columns are widened only on demand.
+     * A user with a very long list of roles needs the wider columns of schema 12. Version 0.3.0 could write such a user
+     * to its journal, but not to Derby. The columns are widened only on demand, because 0.3.0 cannot open schema 12.
      */
     @Test
-    void columnsAreWidenedOnlyForAnEntryThatNeedsItAndKeepWhatTheyHold() throws IOException, SQLException {
+    void columnsAreWidenedOnDemandWithoutDataLoss() throws IOException, SQLException {
         Path directory = temporary.resolve("derby");
         AccessEntry small = new User("bob", Optional.of("hash"), Set.of("r".repeat(31_000)), "").toEntry();
         AccessEntry large = new User("ada", Optional.empty(), Set.of("r".repeat(33_300)), "").toEntry();
@@ -130,7 +136,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
     }
 
     @Test
-    void checkpointAtFeatureLevel8HasASchemaThat030Refuses() {
+    void featureLevel8RequiresSchemaThatOlderVersionsReject() {
         NumberTable numbers = new NumberTable();
 
         assertThat(numbers.schemaFor(FeatureLevel.LEVEL, 7L)).isLessThanOrEqualTo(11);

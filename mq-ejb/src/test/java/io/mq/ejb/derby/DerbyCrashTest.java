@@ -66,7 +66,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void whatWasSavedIsThereAfterTheProcessWasKilled() throws Exception {
+    void completedSaveSurvivesProcessKill() throws Exception {
         ChildProcess.run(Act.SAVE, directory, working, 0);
 
         assertHoldsTheFirstSave();
@@ -81,7 +81,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void saveThatTheProcessDidNotSurviveHasNotHappened() throws Exception {
+    void saveInterruptedByProcessKillIsRolledBack() throws Exception {
         saveOne();
 
         ChildProcess.run(Act.SAVE_HALF, directory, working, 0);
@@ -90,7 +90,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void storeOpensWheneverTheProcessThatCreatedItWasKilled() throws Exception {
+    void storeOpensAfterProcessKillDuringCreation() throws Exception {
         Seeds.forEach(4, random -> {
             directory = Files.createTempDirectory(temporary, "round").resolve("checkpoint");
             int millis = 200 + random.nextInt(1000);
@@ -101,7 +101,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void directoryThatACrashLeftBeforeTheDatabaseHadItsNameIsReplaced() throws IOException {
+    void temporaryDirectoryLeftByCrashIsReplaced() throws IOException {
         Path unfinished = directory.resolve("derby.new");
         Files.createDirectories(unfinished.resolve("seg0"));
         Files.writeString(unfinished.resolve("service.properties"), "# half wri");
@@ -131,7 +131,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void finishedDatabaseIsNotTouchedByALeftoverBesideIt() throws IOException {
+    void leftoverTemporaryDirectoryDoesNotAffectExistingDatabase() throws IOException {
         saveOne();
         Files.createDirectories(directory.resolve("derby.new").resolve("seg0"));
 
@@ -139,7 +139,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void newerSchemaIsRefusedWithTheNextStep() throws Exception {
+    void newerSchemaIsRejectedWithUpgradeAdvice() throws Exception {
         saveOne();
         execute("UPDATE schema_version SET version = " + (Schema.VERSION + 1));
 
@@ -153,7 +153,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void databaseThatWasRefusedIsShutDown() throws Exception {
+    void rejectedDatabaseIsShutDown() throws Exception {
         saveOne();
         execute("UPDATE schema_version SET version = " + (Schema.VERSION + 1));
 
@@ -163,7 +163,7 @@ class DerbyCrashTest {
     }
 
     @Test
-    void damagedDatabaseIsRefusedSayingWhatIsWrongWithIt() throws IOException {
+    void corruptDatabaseIsRejectedWithRootCause() throws IOException {
         saveOne();
         try (Stream<Path> segments = Files.list(directory.resolve("derby").resolve("seg0"))) {
             for (Path segment : segments.toList()) {

@@ -27,7 +27,7 @@ class DerbyDiskFullTest {
 
     private final Deltas small = offsets(1);
 
-    /** Exceeds the space that Derby preallocates for its log. */
+    /** A delta that exceeds the space that Derby preallocates for its log. */
     private final Deltas large = offsets(300);
 
     @TempDir
@@ -87,7 +87,7 @@ class DerbyDiskFullTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 4096, 50_000, 1_500_000, 3_000_000})
-    void startAfterAFailedSaveReportsTheFullDiskAndNoDamage(int freeBytes) throws IOException {
+    void startAfterFailedSaveReportsFullDiskRatherThanCorruption(int freeBytes) throws IOException {
         try (CheckpointStore store = new TemplateCheckpointStore(disk)) {
             store.save(small.delta());
             fillExcept(freeBytes);

@@ -87,11 +87,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Provides commands of every type, in an order in which all take effect. Each name and text has the greatest length
- * that the APIs accept under any settings, and uses the characters with the longest encoding. One appended and one
- * scheduled batch hold the largest message of the default settings. Other batches and lists are kept small for speed.
- * Their size needs no test, because their length fields have four bytes, and the journal rejects a command that its
- * files cannot hold.
+ * Provides worst-case commands of every type, ordered so that each command takes effect. Each name and text has the
+ * greatest length that the APIs accept under any settings, and uses the characters with the longest encoding.
+ *
+ * <p>One appended batch and one scheduled batch hold the largest message that the default settings allow. The other
+ * batches and lists are kept small for speed. Larger ones cannot overflow: their length fields have four bytes, and the
+ * journal rejects a command that is too large for its files.
  */
 final class LargestCommands {
 
@@ -172,7 +173,9 @@ final class LargestCommands {
         commands.addAll(List.of(more));
     }
 
-    /** The name starts with a dot, which must also work in a file name. */
+    /**
+     * Returns a name of the maximum length. It starts with a dot, to check that such a name also works in a file name.
+     */
     private String name() {
         return "." + pick("abcXYZ019._-", Names.CHARS_MAX - 1);
     }
@@ -181,7 +184,7 @@ final class LargestCommands {
         return pick("日本語€", SUBJECT_CHARS_MAX);
     }
 
-    /** The text contains NUL, and both paired and unpaired surrogates. */
+    /** Returns random text that includes NUL characters, and both paired and unpaired surrogates. */
     private String text(int chars) {
         return pick("日本語€€€ü\0\uD83D\uDE00", chars);
     }
@@ -210,7 +213,8 @@ final class LargestCommands {
                 new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(1, 2, CONFIG),
                 new AlterTopicCommand(2, 3, WITH_LIFETIME),
-                // The APIs no longer produce a name this long, but the logs of 0.3.0 may contain one.
+                // This command creates a dead-letter topic whose name exceeds the length limit. The APIs no longer
+                // allow that, but logs written by 0.3.0 may contain such a command.
                 new MirrorTopicCommand(1, MILLIS),
                 new DeleteTopicCommand(3),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),

@@ -36,7 +36,10 @@ public final class TemplateCheckpointStore implements CheckpointStore {
         }
     }
 
-    /** The first database of this process is created by Derby and becomes the template. */
+    /**
+     * Creates an empty database by copying the template. The first call has Derby create the database, and keeps it as
+     * the template.
+     */
     private static synchronized void create(Path database) throws IOException {
         if (!TEMPLATE.isEmpty()) {
             for (Map.Entry<Path, byte[]> file : TEMPLATE.entrySet()) {

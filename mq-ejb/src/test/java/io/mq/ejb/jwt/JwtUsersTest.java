@@ -44,13 +44,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with tokens that an independent library has created. */
+/**
+ * Tests JWT authentication. The tokens are created with jose4j, which is independent of the library that verifies them.
+ */
 @Timeout(60)
 class JwtUsersTest {
 
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** Long enough for the slow first response of a busy process, so that only a stalled response times out. */
+    /**
+     * The timeout for loading the keys. It is generous, so that only a deliberately stalled response times out, even on
+     * a busy machine.
+     */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
     private static PublicJsonWebKey rsa;
@@ -151,7 +156,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void tokenTellsUserAndRoles() throws Exception {
+    void tokenProvidesUserAndRoles() throws Exception {
         Caller caller = caller(token(rsa, claims -> {}));
 
         assertThat(caller.name()).isEqualTo("zoë");
@@ -159,7 +164,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void dotsMayBelongToTheNameOfAClaim() throws Exception {
+    void claimNameMayContainDots() throws Exception {
         String token = token(rsa, claims -> {
             claims.setStringListClaim("https://example.com/roles", "viewer");
             claims.setClaim("kubernetes.io", Map.of("namespace", "shop"));
@@ -172,7 +177,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void serviceAccountHasColonsInItsName() throws Exception {
+    void userNameMayContainColons() throws Exception {
         String name = "system:serviceaccount:shop:worker";
 
         assertThat(caller(token(rsa, claims -> claims.setClaim("preferred_username", name)))
@@ -220,7 +225,7 @@ class JwtUsersTest {
 
     @Test
     @Tag("slow")
-    void stalledOrOversizedResponseDoesNotEndTheRefresh() throws Exception {
+    void keyReloadRecoversFromStalledOrOversizedResponse() throws Exception {
         try (MockProvider provider = new MockProvider(file)) {
             use(provider.uri(), "roles");
             String token = token(ec, claims -> {});
@@ -239,7 +244,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void tokenOfOthersIsRefused() throws Exception {
+    void rejectsTokenWithWrongIssuerAudienceOrUser() throws Exception {
         assertRefused(token(rsa, claims -> claims.setIssuer("https://other")), "issuer");
         assertRefused(token(rsa, claims -> claims.setAudience("others")), "audience");
         assertRefused(token(rsa, claims -> claims.unsetClaim("preferred_username")), "no user");
@@ -247,7 +252,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void tokenOutOfItsTimeIsRefused() throws Exception {
+    void rejectsExpiredNotYetValidOrNonExpiringToken() throws Exception {
         long now = NOW.getEpochSecond();
         assertRefused(token(rsa, claims -> claims.setExpirationTime(NumericDate.fromSeconds(now - 60))), "has expired");
         assertRefused(token(rsa, claims -> claims.setNotBefore(NumericDate.fromSeconds(now + 60))), "not valid yet");
@@ -255,7 +260,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void changedTokenIsRefused() throws Exception {
+    void rejectsTamperedToken() throws Exception {
         String[] parts = token(rsa, claims -> {}).split("\\.");
         JwtClaims other = claims();
         other.setStringClaim("preferred_username", "admin");
@@ -283,7 +288,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void newKeyIsFoundWhenATokenComesWithIt() throws Exception {
+    void tokenWithUnknownKeyTriggersKeyReload() throws Exception {
         publish(ec, weak);
         String token = token(ec, claims -> {});
 
@@ -294,7 +299,7 @@ class JwtUsersTest {
     }
 
     @Test
-    void fileThatIsNoKeySetIsAProblemAndLeavesTheKeysBefore() throws Exception {
+    void invalidKeySetIsReportedAndPreviousKeysStayInUse() throws Exception {
         Files.writeString(file, "<html>");
 
         assertThat(refusalOf(token(ec, claims -> {})).reason()).isEqualTo(Reason.BROKER_BUSY);

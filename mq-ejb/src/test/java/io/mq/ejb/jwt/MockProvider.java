@@ -39,7 +39,7 @@ final class MockProvider implements AutoCloseable {
         return requests.get();
     }
 
-    /** The next response stops after its first byte, until the returned future is completed. */
+    /** Makes the next response stall after its first byte, until the caller completes the returned future. */
     CompletableFuture<Void> stall() {
         CompletableFuture<Void> resume = new CompletableFuture<>();
         nextBody.set(resume);

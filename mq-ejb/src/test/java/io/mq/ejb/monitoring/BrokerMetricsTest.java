@@ -137,7 +137,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void everyNameIsDocumentedWithItsTypeAndEveryDocumentedNameIsThere() throws IOException {
+    void metricNamesAndTypesMatchTheDocumentation() throws IOException {
         createTopic("orders", 1);
         broker.groups().commit("billing", "orders", 0, 0, "").join();
         broker.queues()
@@ -164,7 +164,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void nodeIsNamedWithItsVersion() {
+    void nodeInfoReportsIdAndVersion() {
         assertThat(scrape())
                 .containsEntry(
                         "mq_node_info{node=\"%s\",version=\"%s\"}"
@@ -175,14 +175,14 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void virtualMachineAndProcessAreMeasured() {
+    void jvmAndProcessMetricsAreExported() {
         assertThat(scrape().keySet())
                 .anyMatch(name -> name.startsWith("jvm_memory_used_bytes"))
                 .anyMatch(name -> name.startsWith("process_cpu_seconds_total"));
     }
 
     @Test
-    void topicShowsWhatIsInItAndWhatWentThroughIt() {
+    void topicMetricsReportSizeAndTraffic() {
         createTopic("orders", 3);
         publish("orders", "a");
         publish("orders", "b");
@@ -228,7 +228,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void largeBatchesAreCountedWhereTheyAreWritten() {
+    void largeBatchCountsAsPlacedBytesRatherThanJournalBytes() {
         createTopic("orders", 1);
         double before = scrape().get("mq_journal_bytes_total");
         publish("orders", "x".repeat(500_000));
@@ -240,7 +240,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void checkpointsAreMeasuredAndTakeTheReplayableJournalWithThem() {
+    void checkpointIsMeasuredAndResetsReplayableBytes() {
         createTopic("orders", 1);
         publish("orders", "a");
 
@@ -253,7 +253,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void groupShowsItsLagAndItsMembers() {
+    void groupMetricsReportLagAndMembers() {
         createTopic("orders", 1);
         createTopic("returns", 1);
         publish("orders", "a");
@@ -275,7 +275,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void seriesOfADeletedTopicAndItsGroupsAreGone() {
+    void deletingTopicRemovesItsTopicAndGroupSeries() {
         createTopic("orders", 1);
         createTopic("kept", 1);
         publish("orders", "a");
@@ -291,7 +291,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void topicMadeAnewCountsFromZero() {
+    void countersOfRecreatedTopicStartAtZero() {
         createTopic("orders", 1);
         publish("orders", "a");
         broker.topics().delete("orders").join();
@@ -302,7 +302,7 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void groupIsShownUntilItIsDeleted() {
+    void groupMetricsAreExportedUntilGroupIsDeleted() {
         createTopic("orders", 1);
         Subscription subscription = subscribe("orders", "live", new AtomicInteger());
         assertThat(scrape()).containsEntry("mq_group_members{group=\"live\"}", 1.0);
