@@ -51,17 +51,17 @@ public final class BatchBuilder {
      * @param first the index in {@code whole} of the first record to copy
      */
     @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
-    public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> run, Compression compression) {
-        int regionSize = run.stream().mapToInt(BatchBuilder::sizeOf).sum();
+    public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> records, Compression compression) {
+        int regionSize = records.stream().mapToInt(BatchBuilder::sizeOf).sum();
         ByteBuffer bytes = allocate(RecordBatch.HEADER_BYTES + regionSize).position(RecordBatch.HEADER_BYTES);
-        for (ByteBuffer record : run) {
+        for (ByteBuffer record : records) {
             bytes.put((byte) RecordsRegion.RECORD_TAG);
             Varint.put(bytes, record.remaining());
             bytes.put(record.duplicate());
         }
-        RecordBatch part = RecordBatch.around(
+        RecordBatch part = RecordBatch.withHeader(
                 compression == Compression.NONE ? bytes.array() : compress(bytes, compression),
-                run.size(),
+                records.size(),
                 compression,
                 regionSize);
         part.stampAppendTime(whole.appendTimeMillis());
@@ -72,7 +72,7 @@ public final class BatchBuilder {
     /** Adds a record. Its content is copied, so the caller may reuse the record's buffers. */
     public void add(Record record) {
         int size = RecordCodec.sizeOf(record);
-        ensureRoom(1 + Varint.sizeOf(size) + size);
+        ensureCapacity(1 + Varint.sizeOf(size) + size);
         encode(record, size, buffer);
         count++;
         hasTtl |= record.hasTtl();
@@ -85,7 +85,7 @@ public final class BatchBuilder {
         RecordCodec.encode(record, target);
     }
 
-    private void ensureRoom(int bytes) {
+    private void ensureCapacity(int bytes) {
         int needed = Math.addExact(buffer.position(), bytes);
         if (needed > buffer.capacity()) {
             int capacity = (int) Math.min(RecordBatch.BYTES_MAX, Math.max(needed, 2L * buffer.capacity()));
@@ -112,7 +112,7 @@ public final class BatchBuilder {
                 ? Arrays.copyOf(buffer.array(), buffer.position())
                 : compress(buffer, compression);
         RecordBatch batch =
-                RecordBatch.around(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
+                RecordBatch.withHeader(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
         clear();
         return batch;
     }

@@ -57,8 +57,8 @@ public final class BatchParser {
             int field = tag >>> 3;
             switch (tag & 7) {
                 case ProtoInput.FIXED32 ->
-                    note(field, Integer.toUnsignedLong(littleEndian(4).getInt()));
-                case ProtoInput.FIXED64 -> note(field, littleEndian(8).getLong());
+                    setNumericField(field, Integer.toUnsignedLong(littleEndian(4).getInt()));
+                case ProtoInput.FIXED64 -> setNumericField(field, littleEndian(8).getLong());
                 case ProtoInput.LENGTH_DELIMITED -> {
                     if (field == RECORDS) {
                         readRecords();
@@ -82,7 +82,7 @@ public final class BatchParser {
                 .declaringNoTtl(numbers[LEADER_EPOCH] == RecordBatch.NO_TTL);
     }
 
-    private void note(int field, long value) {
+    private void setNumericField(int field, long value) {
         if (field < FIELDS) {
             numbers[field] = value;
         }

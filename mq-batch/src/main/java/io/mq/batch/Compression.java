@@ -127,7 +127,7 @@ public enum Compression {
      *
      * @param source data that has already been decompressed successfully
      */
-    void requireOne(ByteBuffer source) {
+    void requireSingleFrame(ByteBuffer source) {
         if (this != ZSTD) {
             return;
         }

@@ -29,18 +29,18 @@ public final class EncryptedBatch {
     /** The number of bytes that encryption adds to a batch. */
     public static final int OVERHEAD_BYTES = KEY_ID_BYTES + CRC_BYTES + BatchCipher.OVERHEAD_BYTES;
 
-    private static final int BOX_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
+    private static final int CIPHERTEXT_AT = RecordBatch.HEADER_BYTES + KEY_ID_BYTES;
 
     /**
      * The position in an unencrypted batch at which the cipher's input starts, four bytes before the records. The
      * cipher needs the producer's checksum and the records in one contiguous range. So {@code encrypt} temporarily
      * writes the checksum into these four bytes, which normally hold the length of the records.
      */
-    private static final int CONTENT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
+    private static final int PLAINTEXT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
 
-    private static final int SAID_AT = RecordBatch.COUNT_AT;
-    private static final int SAID_BYTES = RecordBatch.BASE_SEQUENCE_AT + Integer.BYTES - SAID_AT;
-    private static final int CONTEXT_BYTES = 4 + 4 + KEY_ID_BYTES + 4 + SAID_BYTES;
+    private static final int AUTHENTICATED_FIELDS_AT = RecordBatch.COUNT_AT;
+    private static final int AUTHENTICATED_FIELDS_BYTES = RecordBatch.BASE_SEQUENCE_AT + Integer.BYTES - AUTHENTICATED_FIELDS_AT;
+    private static final int CONTEXT_BYTES = 4 + 4 + KEY_ID_BYTES + 4 + AUTHENTICATED_FIELDS_BYTES;
 
     private EncryptedBatch() {}
 
@@ -58,16 +58,16 @@ public final class EncryptedBatch {
                 .putLong(RecordBatch.HEADER_BYTES, keyId);
         RecordBatch.putLengths(encrypted);
 
-        int covered = plain.getInt(CONTENT_AT);
-        plain.putInt(CONTENT_AT, plain.getInt(RecordBatch.RECORDS_CRC_AT));
+        int savedLengthField = plain.getInt(PLAINTEXT_AT);
+        plain.putInt(PLAINTEXT_AT, plain.getInt(RecordBatch.RECORDS_CRC_AT));
         cipher.encrypt(
                 context(encrypted, topicId, partition),
                 plain.array(),
-                plain.arrayOffset() + CONTENT_AT,
-                size - CONTENT_AT,
+                plain.arrayOffset() + PLAINTEXT_AT,
+                size - PLAINTEXT_AT,
                 encrypted.array(),
-                BOX_AT);
-        plain.putInt(CONTENT_AT, covered);
+                CIPHERTEXT_AT);
+        plain.putInt(PLAINTEXT_AT, savedLengthField);
 
         RecordBatch result = RecordBatch.wrap(encrypted);
         result.putRecordsCrc();
@@ -80,7 +80,7 @@ public final class EncryptedBatch {
                 .putInt(partition)
                 .putLong(encrypted.getLong(RecordBatch.HEADER_BYTES))
                 .putInt(encrypted.getInt(RecordBatch.MAGIC_AT))
-                .put(context.position(), encrypted, SAID_AT, SAID_BYTES);
+                .put(context.position(), encrypted, AUTHENTICATED_FIELDS_AT, AUTHENTICATED_FIELDS_BYTES);
         return context.array();
     }
 
@@ -117,11 +117,11 @@ public final class EncryptedBatch {
         cipher.decrypt(
                 context(encrypted, topicId, partition),
                 encrypted.array(),
-                encrypted.arrayOffset() + BOX_AT,
-                encrypted.limit() - BOX_AT,
+                encrypted.arrayOffset() + CIPHERTEXT_AT,
+                encrypted.limit() - CIPHERTEXT_AT,
                 plain.array(),
-                plain.arrayOffset() + CONTENT_AT);
-        plain.putInt(RecordBatch.RECORDS_CRC_AT, plain.getInt(CONTENT_AT))
+                plain.arrayOffset() + PLAINTEXT_AT);
+        plain.putInt(RecordBatch.RECORDS_CRC_AT, plain.getInt(PLAINTEXT_AT))
                 .putInt(
                         RecordBatch.ATTRIBUTES_AT,
                         encrypted.getInt(RecordBatch.ATTRIBUTES_AT) & ~RecordBatch.ENCRYPTED);

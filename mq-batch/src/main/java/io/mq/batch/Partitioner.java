@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Partitioner {
 
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
     /** Returns the partition for a message with this key, from 0 to {@code partitions - 1}. */
     public int choose(Optional<ByteBuffer> key, int partitions) {
         if (partitions == 1) {
             return 0;
         }
-        int number = key.map(Partitioner::murmur2).orElseGet(turn::getAndIncrement);
+        int number = key.map(Partitioner::murmur2).orElseGet(roundRobinCounter::getAndIncrement);
         return (number & Integer.MAX_VALUE) % partitions;
     }
 

@@ -19,7 +19,7 @@ final class ReadAhead {
     private static final int BYTES_MAX = 256;
 
     private final InputStream stream;
-    private final byte[] ahead;
+    private final byte[] buffer;
 
     /** The buffered bytes that have not been consumed lie between {@code position} and {@code limit}. */
     private int position;
@@ -31,28 +31,28 @@ final class ReadAhead {
 
     ReadAhead(InputStream stream, int length) {
         this.stream = stream;
-        this.ahead = new byte[Math.min(BYTES_MAX, length)];
+        this.buffer = new byte[Math.min(BYTES_MAX, length)];
         this.unread = length;
     }
 
     int read() throws IOException {
         if (position == limit) {
             position = 0;
-            limit = stream.readNBytes(ahead, 0, Math.min(ahead.length, unread));
+            limit = stream.readNBytes(buffer, 0, Math.min(buffer.length, unread));
             unread -= limit;
             if (limit == 0) {
-                throw endsEarly();
+                throw truncated();
             }
         }
-        return ahead[position++] & 0xFF;
+        return buffer[position++] & 0xFF;
     }
 
     void read(byte[] target, int at, int bytes) throws IOException {
         int taken = take(bytes);
-        System.arraycopy(ahead, position - taken, target, at, taken);
+        System.arraycopy(buffer, position - taken, target, at, taken);
         int rest = bytes - taken;
         if (rest > 0 && stream.readNBytes(target, at + taken, rest) < rest) {
-            throw endsEarly();
+            throw truncated();
         }
         unread -= rest;
     }
@@ -70,7 +70,7 @@ final class ReadAhead {
         return taken;
     }
 
-    private static EOFException endsEarly() {
+    private static EOFException truncated() {
         return new EOFException("the message is truncated");
     }
 }

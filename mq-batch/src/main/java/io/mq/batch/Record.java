@@ -28,7 +28,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
      * Memory accounting ignores the heap overhead of a message's first 16 headers. The server also limits the number of
      * messages in memory, and those limits already allow for 16 headers per message.
      */
-    private static final int HEADERS_USUAL = 16;
+    private static final int UNCOUNTED_HEADERS = 16;
 
     /** The name of the header that holds a message's time to live, in milliseconds. */
     public static final String TTL_HEADER = "mq.ttl";
@@ -51,7 +51,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
      * counted, so the result is 0 for most records.
      */
     public int headerOverheadBytes() {
-        return Math.max(0, headers.size() - HEADERS_USUAL) * HEADER_HEAP_BYTES;
+        return Math.max(0, headers.size() - UNCOUNTED_HEADERS) * HEADER_HEAP_BYTES;
     }
 
     /** Returns the record's size plus its {@linkplain #headerOverheadBytes header overhead}. */

@@ -107,7 +107,7 @@ public final class RecordBatch {
         for (Record record : records) {
             BatchBuilder.encode(record, RecordCodec.sizeOf(record), bytes);
         }
-        return around(bytes.array(), records.size(), Compression.NONE, regionSize)
+        return withHeader(bytes.array(), records.size(), Compression.NONE, regionSize)
                 .declaringNoTtl(!hasTtl);
     }
 
@@ -115,8 +115,8 @@ public final class RecordBatch {
      * Creates a batch by writing a header into {@code bytes}. The array must contain {@link #HEADER_BYTES} of free
      * space, followed by the encoded records.
      */
-    static RecordBatch around(byte[] bytes, int count, Compression compression, int uncompressedSize) {
-        RecordBatch batch = around(bytes);
+    static RecordBatch withHeader(byte[] bytes, int count, Compression compression, int uncompressedSize) {
+        RecordBatch batch = withHeader(bytes);
         batch.bytes.putInt(COUNT_AT, count);
         batch.bytes.putInt(ATTRIBUTES_AT, compression.number());
         batch.bytes.putInt(UNCOMPRESSED_SIZE_AT, uncompressedSize);
@@ -124,7 +124,7 @@ public final class RecordBatch {
         return batch;
     }
 
-    private static RecordBatch around(byte[] bytes) {
+    private static RecordBatch withHeader(byte[] bytes) {
         System.arraycopy(TEMPLATE, 0, bytes, 0, HEADER_BYTES);
         ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         putLengths(buffer);
@@ -152,7 +152,7 @@ public final class RecordBatch {
             int producerEpoch,
             int baseSequence,
             int recordsCrc) {
-        RecordBatch batch = around(bytes);
+        RecordBatch batch = withHeader(bytes);
         batch.bytes
                 .putInt(MAGIC_AT, magic)
                 .putInt(COUNT_AT, count)
@@ -374,7 +374,7 @@ public final class RecordBatch {
         int size = uncompressedSize();
         byte[] decompressed = buffers.get(size);
         codec.decompress(region(), decompressed, size);
-        codec.requireOne(region());
+        codec.requireSingleFrame(region());
         RecordsRegion.requireValid(ByteBuffer.wrap(decompressed, 0, size), count(), recordBytesMax);
     }
 

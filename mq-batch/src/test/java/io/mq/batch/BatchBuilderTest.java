@@ -129,7 +129,7 @@ class BatchBuilderTest {
     }
 
     private static RecordBatch withUncompressedSize(RecordBatch batch, int size) {
-        return RecordBatch.around(copy(batch).array(), batch.count(), batch.compression(), size);
+        return RecordBatch.withHeader(copy(batch).array(), batch.count(), batch.compression(), size);
     }
 
     private static ByteBuffer copy(RecordBatch batch) {

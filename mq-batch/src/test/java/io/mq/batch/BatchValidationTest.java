@@ -74,7 +74,7 @@ class BatchValidationTest {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES + 1] = 100;
         assertRefused(
-                RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()),
+                RecordBatch.withHeader(bytes, 2, Compression.NONE, batch.uncompressedSize()),
                 "past the end of the records");
     }
 
@@ -82,11 +82,11 @@ class BatchValidationTest {
     void rejectsWrongRecordTag() {
         byte[] bytes = copyOfBytes();
         bytes[RecordBatch.HEADER_BYTES] = 0x12;
-        assertRefused(RecordBatch.around(bytes, 2, Compression.NONE, batch.uncompressedSize()), "tag");
+        assertRefused(RecordBatch.withHeader(bytes, 2, Compression.NONE, batch.uncompressedSize()), "tag");
     }
 
     private RecordBatch with(int count, Compression compression, int size) {
-        return RecordBatch.around(copy().array(), count, compression, size);
+        return RecordBatch.withHeader(copy().array(), count, compression, size);
     }
 
     @Test

@@ -158,6 +158,6 @@ public enum CompressedDamage {
     static RecordBatch batch(Compression codec, byte[] compressed, int count, int uncompressedSize) {
         byte[] bytes = new byte[RecordBatch.HEADER_BYTES + compressed.length];
         System.arraycopy(compressed, 0, bytes, RecordBatch.HEADER_BYTES, compressed.length);
-        return RecordBatch.around(bytes, count, codec, uncompressedSize);
+        return RecordBatch.withHeader(bytes, count, codec, uncompressedSize);
     }
 }

@@ -43,7 +43,7 @@ class EncryptedBatchTest {
         }
     };
 
-    private static RecordBatch opened(RecordBatch encrypted, int topicId, int partition)
+    private static RecordBatch decrypted(RecordBatch encrypted, int topicId, int partition)
             throws GeneralSecurityException {
         ByteBuffer target =
                 ByteBuffer.allocate(EncryptedBatch.decryptedSize(encrypted) + 3).position(3);
@@ -70,7 +70,7 @@ class EncryptedBatchTest {
             assertThat(encrypted.damage()).isEmpty();
             assertThat(EncryptedBatch.keyId(encrypted)).isEqualTo(KEY);
             assertThat(encrypted.nextOffset()).isEqualTo(batch.nextOffset());
-            assertThat(opened(RecordBatch.wrap(encrypted.bytes()), TOPIC, PARTITION)
+            assertThat(decrypted(RecordBatch.wrap(encrypted.bytes()), TOPIC, PARTITION)
                             .bytes())
                     .isEqualTo(batch.bytes());
         });
@@ -86,22 +86,22 @@ class EncryptedBatchTest {
     void decryptionFailsIfHeaderTopicOrPartitionChanged() throws GeneralSecurityException {
         RecordBatch encrypted =
                 EncryptedBatch.encrypt(RecordBatch.of(List.of(Records.record("x"))), TOPIC, PARTITION, KEY, SHIFT);
-        assertThat(opened(encrypted, TOPIC, PARTITION).records()).hasSize(1);
-        assertDoesNotOpen(encrypted, TOPIC + 1, PARTITION);
-        assertDoesNotOpen(encrypted, TOPIC, PARTITION + 1);
+        assertThat(decrypted(encrypted, TOPIC, PARTITION).records()).hasSize(1);
+        assertDecryptionFails(encrypted, TOPIC + 1, PARTITION);
+        assertDecryptionFails(encrypted, TOPIC, PARTITION + 1);
         Stream.of(RecordBatch.COUNT_AT, RecordBatch.ATTRIBUTES_AT, RecordBatch.BASE_SEQUENCE_AT + 3)
                 .forEach(at -> {
                     ByteBuffer changed = ByteBuffer.allocate(encrypted.sizeInBytes())
                             .put(encrypted.bytes())
                             .flip();
                     changed.put(at, (byte) (changed.get(at) ^ 1));
-                    assertDoesNotOpen(RecordBatch.wrap(changed), TOPIC, PARTITION);
+                    assertDecryptionFails(RecordBatch.wrap(changed), TOPIC, PARTITION);
                 });
     }
 
-    private static void assertDoesNotOpen(RecordBatch encrypted, int topicId, int partition) {
+    private static void assertDecryptionFails(RecordBatch encrypted, int topicId, int partition) {
         assertThatExceptionOfType(GeneralSecurityException.class)
-                .isThrownBy(() -> opened(encrypted, topicId, partition));
+                .isThrownBy(() -> decrypted(encrypted, topicId, partition));
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadAheadTest {
 
-    private static final int BEHIND = 300;
+    private static final int TRAILING_BYTES = 300;
 
     @Test
     void randomReadsAndSkipsNeverConsumePastTheMessage() {
@@ -19,7 +19,7 @@ class ReadAheadTest {
 
     private static void readAtRandom(RandomGenerator random) throws IOException {
         int length = random.nextInt(2_000);
-        byte[] bytes = new byte[length + BEHIND];
+        byte[] bytes = new byte[length + TRAILING_BYTES];
         random.nextBytes(bytes);
         ByteArrayInputStream stream = new ByteArrayInputStream(bytes);
         ReadAhead message = new ReadAhead(stream, length);
@@ -37,6 +37,6 @@ class ReadAheadTest {
             at += count;
         }
 
-        assertThat(stream.available()).isEqualTo(BEHIND);
+        assertThat(stream.available()).isEqualTo(TRAILING_BYTES);
     }
 }

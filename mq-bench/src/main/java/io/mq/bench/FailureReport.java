@@ -19,7 +19,7 @@ final class FailureReport implements IExecutionExceptionHandler {
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult arguments)
             throws Exception {
         Exception cause = cause(failure);
-        if (!saysWhatWentWrong(cause)) {
+        if (!hasUsefulMessage(cause)) {
             throw failure;
         }
         command.getErr().println("%s: %s".formatted(command.getCommandSpec().qualifiedName(), text(cause)));
@@ -42,7 +42,7 @@ final class FailureReport implements IExecutionExceptionHandler {
                 : failure;
     }
 
-    private static boolean saysWhatWentWrong(Exception failure) {
+    private static boolean hasUsefulMessage(Exception failure) {
         // The message of a file system exception is only the file name, which does not explain the failure.
         return (failure instanceof IOException && !(failure instanceof FileSystemException))
                 || failure instanceof MqException

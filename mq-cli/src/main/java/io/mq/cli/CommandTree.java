@@ -32,7 +32,7 @@ import picocli.CommandLine.ScopeType;
 final class CommandTree {
 
     /** The top-level commands, in the order that the help lists them. */
-    private static final List<Class<?>> NOUNS = List.of(
+    private static final List<Class<?>> TOP_LEVEL_COMMANDS = List.of(
             StatusCommand.class,
             PublishCommand.class,
             ConsumeCommand.class,
@@ -52,7 +52,7 @@ final class CommandTree {
      * Descriptions of the commands that the launcher script runs itself. The launcher passes the names of the available
      * commands in the system property {@code mq.launcher}.
      */
-    private static final Map<String, String> LAUNCHED = Map.of(
+    private static final Map<String, String> LAUNCHER_COMMANDS = Map.of(
             "server", "Start a node.",
             "secure", "Enable TLS and authentication for a data directory.",
             "inspect", "Check a data directory for corruption.",
@@ -62,7 +62,7 @@ final class CommandTree {
             "verify", "Build everything and run all tests.",
             "package", "Build the archive, the Debian package and the Java client's Maven repository.");
 
-    private static final List<String> FIRST_VERBS = List.of("list", "describe", "create", "add", "save");
+    private static final List<String> SUBCOMMANDS_LISTED_FIRST = List.of("list", "describe", "create", "add", "save");
 
     private CommandTree() {}
 
@@ -85,14 +85,14 @@ final class CommandTree {
                 .description("Show the version and exit.")
                 .build());
         CommandLine commands = new CommandLine(root, new Factory(call));
-        List<Class<?>> named = NOUNS.stream()
-                .filter(noun -> !words.isEmpty() && isCalled(noun, words.get(0)))
+        List<Class<?>> named = TOP_LEVEL_COMMANDS.stream()
+                .filter(noun -> !words.isEmpty() && hasName(noun, words.get(0)))
                 .toList();
-        (named.isEmpty() ? NOUNS : named).forEach(commands::addSubcommand);
+        (named.isEmpty() ? TOP_LEVEL_COMMANDS : named).forEach(commands::addSubcommand);
         if (named.isEmpty()) {
             Stream.of(System.getProperty("mq.launcher", "").split(","))
-                    .filter(LAUNCHED::containsKey)
-                    .forEach(name -> commands.addSubcommand(name, launched(name)));
+                    .filter(LAUNCHER_COMMANDS::containsKey)
+                    .forEach(name -> commands.addSubcommand(name, launcherCommand(name)));
         }
         OptionValues.register(commands, shell);
         // Turn off picocli's expansion of @files and variables, so that payloads such as "@alice" or "${HOME}" are
@@ -100,33 +100,33 @@ final class CommandTree {
         return commands.setExpandAtFiles(false).setInterpolateVariables(false);
     }
 
-    private static boolean isCalled(Class<?> noun, String word) {
+    private static boolean hasName(Class<?> noun, String word) {
         Command command = noun.getAnnotation(Command.class);
         return command.name().equals(word) || List.of(command.aliases()).contains(word);
     }
 
-    private static CommandSpec launched(String name) {
+    private static CommandSpec launcherCommand(String name) {
         CommandSpec command = CommandSpec.create();
-        command.usageMessage().description(LAUNCHED.get(name));
+        command.usageMessage().description(LAUNCHER_COMMANDS.get(name));
         return command;
     }
 
-    static boolean isLaunched(CommandSpec command) {
+    static boolean isLauncherCommand(CommandSpec command) {
         return command.userObject() == null;
     }
 
     /** Returns the subcommands, most common first. A subcommand with aliases appears only once. */
-    static List<CommandSpec> below(CommandSpec command) {
+    static List<CommandSpec> subcommandsOf(CommandSpec command) {
         return command.subcommands().values().stream()
                 .distinct()
                 .map(CommandLine::getCommandSpec)
                 .sorted(Comparator.comparingInt(verb ->
-                        FIRST_VERBS.contains(verb.name()) ? FIRST_VERBS.indexOf(verb.name()) : FIRST_VERBS.size()))
+                        SUBCOMMANDS_LISTED_FIRST.contains(verb.name()) ? SUBCOMMANDS_LISTED_FIRST.indexOf(verb.name()) : SUBCOMMANDS_LISTED_FIRST.size()))
                 .toList();
     }
 
-    static List<String> namesBelow(CommandSpec command) {
-        return below(command).stream().map(CommandSpec::name).toList();
+    static List<String> subcommandNames(CommandSpec command) {
+        return subcommandsOf(command).stream().map(CommandSpec::name).toList();
     }
 
     static List<String> longOptions(CommandSpec command) {
@@ -141,7 +141,7 @@ final class CommandTree {
 
         @Override
         public <K> K create(Class<K> type) throws Exception {
-            return NOUNS.contains(type)
+            return TOP_LEVEL_COMMANDS.contains(type)
                     ? type.getConstructor(CliInvocation.class).newInstance(call)
                     : CommandLine.defaultFactory().create(type);
         }

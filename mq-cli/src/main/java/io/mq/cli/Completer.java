@@ -30,24 +30,24 @@ final class Completer {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Shell shell;
-    private final List<String> before;
-    private final String begun;
+    private final List<String> previousWords;
+    private final String currentWord;
 
     /** The global options typed so far, such as {@code --server}. They select the node to query. */
-    private final List<String> common = new ArrayList<>();
+    private final List<String> globalOptions = new ArrayList<>();
 
     /** @param words the words after {@code mq}, up to and including the possibly empty word at the cursor */
     Completer(Shell shell, List<String> words) {
         this.shell = shell;
-        this.before = words.subList(0, Math.max(0, words.size() - 1));
-        this.begun = words.isEmpty() ? "" : words.get(words.size() - 1);
+        this.previousWords = words.subList(0, Math.max(0, words.size() - 1));
+        this.currentWord = words.isEmpty() ? "" : words.get(words.size() - 1);
     }
 
     List<String> candidates() {
         try {
             // Drop candidates with special characters, because the shell would insert them unquoted.
             return all().stream()
-                    .filter(word -> word.equals(FILES) || (word.startsWith(begun) && word.matches("[\\p{L}\\d_.@=-]+")))
+                    .filter(word -> word.equals(FILES) || (word.startsWith(currentWord) && word.matches("[\\p{L}\\d_.@=-]+")))
                     .toList();
         } catch (ExitException | ParameterException e) {
             return List.of();
@@ -56,19 +56,19 @@ final class Completer {
 
     private List<String> all() {
         CommandSpec command =
-                CommandTree.of(new CliInvocation(shell), shell, before).getCommandSpec();
+                CommandTree.of(new CliInvocation(shell), shell, previousWords).getCommandSpec();
         int arguments = 0;
-        for (Iterator<String> words = before.iterator(); words.hasNext(); ) {
+        for (Iterator<String> words = previousWords.iterator(); words.hasNext(); ) {
             String word = words.next();
             OptionSpec option = command.optionsMap().get(word.split("=", 2)[0]);
             if (option != null) {
                 boolean takesNext = option.arity().min() > 0 && !word.contains("=");
                 if (takesNext && !words.hasNext()) {
-                    return values(option, begun);
+                    return values(option, currentWord);
                 }
                 String whole = takesNext ? word + "=" + words.next() : word;
                 if (option.scopeType() == ScopeType.INHERIT) {
-                    common.add(whole);
+                    globalOptions.add(whole);
                 }
             } else if (command.subcommands().containsKey(word)) {
                 command = command.subcommands().get(word).getCommandSpec();
@@ -80,22 +80,22 @@ final class Completer {
     }
 
     private List<String> next(CommandSpec command, int arguments) {
-        if (CommandTree.isLaunched(command)) {
+        if (CommandTree.isLauncherCommand(command)) {
             return List.of(FILES);
         }
-        String[] assignment = begun.split("=", 2);
+        String[] assignment = currentWord.split("=", 2);
         OptionSpec option = command.optionsMap().get(assignment[0]);
         if (assignment.length == 2 && option != null) {
             return values(option, assignment[1]).stream()
                     .map(value -> value.equals(FILES) ? value : assignment[0] + "=" + value)
                     .toList();
         }
-        if (begun.startsWith("-")) {
+        if (currentWord.startsWith("-")) {
             return CommandTree.longOptions(command);
         }
         return arguments < command.positionalParameters().size()
-                ? values(command.positionalParameters().get(arguments), begun)
-                : CommandTree.namesBelow(command);
+                ? values(command.positionalParameters().get(arguments), currentWord)
+                : CommandTree.subcommandNames(command);
     }
 
     private List<String> values(ArgSpec argument, String prefix) {
@@ -116,7 +116,7 @@ final class Completer {
 
     private RestClient node() {
         CliInvocation call = new CliInvocation(shell);
-        new CommandLine(call).parseArgs(common.toArray(String[]::new));
+        new CommandLine(call).parseArgs(globalOptions.toArray(String[]::new));
         return new RestClient(call.target().resolve(), TIMEOUT, shell.stop());
     }
 }

@@ -37,7 +37,7 @@ final class HelpPage {
         paragraph(command.usageMessage().description());
         section(
                 "Commands",
-                CommandTree.below(command).stream()
+                CommandTree.subcommandsOf(command).stream()
                         .map(verb ->
                                 row(List.of(verb.name()), verb.usageMessage().description())));
         section(

@@ -57,18 +57,18 @@ public final class Mq {
         }
         if (shell.stop().isWatched()) {
             shell.stop().request();
-            if (isOver(ended, OUTPUT_GRACE)) {
+            if (awaitEnd(ended, OUTPUT_GRACE)) {
                 return;
             }
             shell.out().abandon();
-            if (isOver(ended, STOP_GRACE)) {
+            if (awaitEnd(ended, STOP_GRACE)) {
                 return;
             }
         }
-        shell.note("mq: " + shell.stop().stopMessage());
+        shell.printStatus("mq: " + shell.stop().stopMessage());
     }
 
-    private static boolean isOver(CountDownLatch ended, Duration within) {
+    private static boolean awaitEnd(CountDownLatch ended, Duration within) {
         try {
             return ended.await(within.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -84,17 +84,17 @@ public final class Mq {
             shell.out().flush();
             return 0;
         } catch (ExitException e) {
-            flushWhatIsLeft(shell);
+            flushQuietly(shell);
             if (!e.getMessage().isEmpty()) {
-                shell.note("mq: " + e.getMessage());
+                shell.printStatus("mq: " + e.getMessage());
             } else if (shell.stop().isRequested()) {
-                shell.note("mq: stopped");
+                shell.printStatus("mq: stopped");
             }
             return e.status();
         }
     }
 
-    private static void flushWhatIsLeft(Shell shell) {
+    private static void flushQuietly(Shell shell) {
         try {
             shell.out().flush();
         } catch (ExitException e) {
@@ -136,7 +136,7 @@ public final class Mq {
                 shell.out().text(HelpPage.of(command));
             } else if (!command.subcommands().isEmpty()) {
                 throw ExitException.usageError("'%s' requires a subcommand: %s"
-                        .formatted(command.qualifiedName(), String.join(", ", CommandTree.namesBelow(command))));
+                        .formatted(command.qualifiedName(), String.join(", ", CommandTree.subcommandNames(command))));
             } else {
                 new CommandLine.RunLast().execute(parsed);
             }

@@ -108,7 +108,7 @@ final class UsageErrors {
      * {@code mq --json server}: the launcher script handles {@code server}, but only as the first argument.
      */
     static void check(CommandSpec command) {
-        if (CommandTree.isLaunched(command)) {
+        if (CommandTree.isLauncherCommand(command)) {
             throw ExitException.usageError(
                     "'%1$s' must be the first argument, as in 'mq %1$s --help'".formatted(command.name()));
         }
@@ -163,10 +163,10 @@ final class UsageErrors {
                     .formatted(word, isOfGroup ? " (a group is not tied to a topic)" : "", usage(command));
         }
         return "'%s' has no command '%s'; %s"
-                .formatted(command.qualifiedName(), word, meant(command, word).orElse(help(command)));
+                .formatted(command.qualifiedName(), word, suggestion(command, word).orElse(help(command)));
     }
 
-    private static Optional<String> meant(CommandSpec command, String word) {
+    private static Optional<String> suggestion(CommandSpec command, String word) {
         List<String> words = command.root().commandLine().getParseResult().originalArgs();
         String following = words.stream()
                 .dropWhile(other -> !other.equals(word))

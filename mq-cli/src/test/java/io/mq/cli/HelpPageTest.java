@@ -21,7 +21,7 @@ class HelpPageTest {
 
     private static Stream<CommandSpec> withAllBelow(CommandSpec command) {
         return Stream.concat(
-                Stream.of(command), CommandTree.below(command).stream().flatMap(HelpPageTest::withAllBelow));
+                Stream.of(command), CommandTree.subcommandsOf(command).stream().flatMap(HelpPageTest::withAllBelow));
     }
 
     @Test

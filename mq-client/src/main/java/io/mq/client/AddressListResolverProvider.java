@@ -127,12 +127,12 @@ public final class AddressListResolverProvider extends NameResolverProvider {
             for (ServerAddress address : order.of(addresses)) {
                 // Set each server's gRPC authority, the name that TLS checks the certificate against, to the server's
                 // own address. By default, gRPC would use the first server's name for all of them.
-                Attributes itsOwnName = Attributes.newBuilder()
+                Attributes authority = Attributes.newBuilder()
                         .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, address.toString())
                         .build();
                 try {
                     for (InetAddress host : InetAddress.getAllByName(address.host())) {
-                        groups.add(new EquivalentAddressGroup(new InetSocketAddress(host, address.port()), itsOwnName));
+                        groups.add(new EquivalentAddressGroup(new InetSocketAddress(host, address.port()), authority));
                     }
                 } catch (UnknownHostException e) {
                     unknown = e;

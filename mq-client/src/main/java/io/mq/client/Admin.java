@@ -66,7 +66,7 @@ public final class Admin {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(name).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDescribeTopicMethod(), request)
-                .thenApply(answer -> TopicInfo.of(answer.getTopic()));
+                .thenApply(response -> TopicInfo.of(response.getTopic()));
     }
 
     /**
@@ -80,8 +80,8 @@ public final class Admin {
                 .setPageToken(pageToken)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListTopicsMethod(), request)
-                .thenApply(answer -> Page.of(
-                        answer.getTopicsList().stream().map(TopicSummary::of).toList(), answer.getNextPageToken()));
+                .thenApply(response -> Page.of(
+                        response.getTopicsList().stream().map(TopicSummary::of).toList(), response.getNextPageToken()));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class Admin {
         DeleteTopicRequest request =
                 DeleteTopicRequest.newBuilder().setName(name).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteTopicMethod(), request)
-                .thenApply(answer -> null);
+                .thenApply(response -> null);
     }
 
     /**
@@ -120,7 +120,7 @@ public final class Admin {
                 .setPageToken(pageToken)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListConsumerGroupsMethod(), request)
-                .thenApply(answer -> Page.of(List.copyOf(answer.getConsumerGroupsList()), answer.getNextPageToken()));
+                .thenApply(response -> Page.of(List.copyOf(response.getConsumerGroupsList()), response.getNextPageToken()));
     }
 
     /** Returns a group's members, partition assignments, lag and settings. */
@@ -181,7 +181,7 @@ public final class Admin {
                 .setConsumerGroup(group)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getFetchOffsetsMethod(), request)
-                .thenApply(answer -> answer.getPartitionsList().stream()
+                .thenApply(response -> response.getPartitionsList().stream()
                         .map(GroupInfo.Progress::of)
                         .toList());
     }
@@ -220,8 +220,8 @@ public final class Admin {
                 .setDryRun(dryRun);
         partition.ifPresent(request::setPartition);
         return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request.build())
-                .thenApply(answer ->
-                        answer.getPartitionsList().stream().map(Sought::of).toList());
+                .thenApply(response ->
+                        response.getPartitionsList().stream().map(Sought::of).toList());
     }
 
     /** Deletes a group and its committed offsets. Fails with {@code GROUP_HAS_MEMBERS} if the group has members. */
@@ -229,6 +229,6 @@ public final class Admin {
         DeleteConsumerGroupRequest request =
                 DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteConsumerGroupMethod(), request)
-                .thenApply(answer -> null);
+                .thenApply(response -> null);
     }
 }

@@ -65,7 +65,7 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerLock lock = new ConsumerLock();
     private final Assignments assignments;
     private final ReceiveBuffer buffer;
-    private final ListenerScheduler turns;
+    private final ListenerScheduler listenerScheduler;
     private final ConsumeSession session;
     private final ConsumerEvents events;
     private final ReentrantLock polling = new ReentrantLock();
@@ -78,7 +78,7 @@ public final class Consumer implements AutoCloseable {
         ReadyPartitions readyQueue = new ReadyPartitions();
         this.assignments = new Assignments(config, lock, readyQueue);
         this.buffer = new ReceiveBuffer(lock, assignments, readyQueue);
-        this.turns = new ListenerScheduler(lock, assignments, readyQueue);
+        this.listenerScheduler = new ListenerScheduler(lock, assignments, readyQueue);
         this.session = new ConsumeSession(config, connection, lock, assignments, buffer);
         this.events = new ConsumerEvents(config, connection, assignments, session);
         this.onClose = onClose;
@@ -133,7 +133,7 @@ public final class Consumer implements AutoCloseable {
             throw new IllegalStateException("another thread is already polling");
         }
         try {
-            assignments.settle();
+            assignments.markDeliveredProcessed();
             return collect(atMost);
         } finally {
             polling.unlock();
@@ -187,7 +187,7 @@ public final class Consumer implements AutoCloseable {
                 batch = left == 0 ? null : buffer.take(left);
             }
         } catch (MqException e) {
-            connection.loop().execute(() -> session.fillHoles("received corrupt data"));
+            connection.loop().execute(() -> session.refetchDropped("received corrupt data"));
             if (batches.isEmpty()) {
                 throw e;
             }
@@ -206,7 +206,7 @@ public final class Consumer implements AutoCloseable {
             if (dispatcher != null) {
                 throw new IllegalStateException("this consumer already has a listener");
             }
-            dispatcher = new ListenerDispatcher(listener, turns, assignments, buffer, session, connection, events);
+            dispatcher = new ListenerDispatcher(listener, listenerScheduler, assignments, buffer, session, connection, events);
         } finally {
             polling.unlock();
         }
@@ -312,7 +312,7 @@ public final class Consumer implements AutoCloseable {
      */
     public void pause(TopicPartition partition) {
         assignments.setPaused(partition, true);
-        session.makeRoomBeside(partition);
+        session.reclaimPausedCredit(partition);
     }
 
     /** Resumes delivery from a paused partition, starting with the first message that was not delivered. */
@@ -320,9 +320,9 @@ public final class Consumer implements AutoCloseable {
         if (assignments.setPaused(partition, false)) {
             connection
                     .loop()
-                    .execute(() -> session.fillHoles("refetching the messages that were dropped while paused"));
+                    .execute(() -> session.refetchDropped("refetching the messages that were dropped while paused"));
         }
-        session.makeRoomBeside(partition);
+        session.reclaimPausedCredit(partition);
     }
 
     /**
@@ -342,18 +342,18 @@ public final class Consumer implements AutoCloseable {
                 .setTo(to.toProto())
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request)
-                .thenApply(response -> sought(partition, before, response));
+                .thenApply(response -> applySeekResult(partition, before, response));
     }
 
-    private long sought(TopicPartition name, Optional<AssignedPartition> before, SeekResponse response) {
+    private long applySeekResult(TopicPartition name, Optional<AssignedPartition> before, SeekResponse response) {
         long offset = response.getPartitionsList().stream()
                 .filter(sought -> sought.getPartition() == name.partition())
                 .mapToLong(SoughtPartition::getOffset)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("the server did not return the new offset"));
-        if (before.isPresent() && assignments.leave(before.get(), offset)) {
+        if (before.isPresent() && assignments.applySeek(before.get(), offset)) {
             ClientLoop.Timer unused = connection.loop().after(connection.deadline(), () -> {
-                if (assignments.isSoughtAway(name)) {
+                if (assignments.isSeekPending(name)) {
                     session.restart("the server did not resume at the seek offset");
                 }
             });
@@ -379,7 +379,7 @@ public final class Consumer implements AutoCloseable {
             if (config.autoCommit().isPresent()) {
                 session.committer().commitProcessed();
             }
-            CompletableFuture<Void> unused = session.settle().thenRun(() -> settled.complete(null));
+            CompletableFuture<Void> unused = session.drainCommits().thenRun(() -> settled.complete(null));
         });
         try {
             settled.get(connection.deadline().toNanos(), TimeUnit.NANOSECONDS);

@@ -87,10 +87,10 @@ public final class MqClient implements AutoCloseable {
         loop = ClientLoop.start();
         Callbacks callbacks = new Callbacks(builder.callbackExecutor);
         Executor reloads = callbacks.serial();
-        tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::readAgain)));
+        tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::reload)));
         AddressOrder order = new AddressOrder();
         channel = channel(builder.target, security, builder, loop, order);
-        CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.caller());
+        CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.effectiveCallCredentials());
         RandomGenerator random = RandomGenerator.of("SecureRandom");
         channels = new Channels(address -> channel(target(List.of(address)), security, builder, loop, order));
         Routes routes = new Routes(channel, channels, loop);
@@ -256,7 +256,7 @@ public final class MqClient implements AutoCloseable {
         private Path authorities;
         private Path certificateChain;
         private Path privateKey;
-        private AuthCredentials signIn;
+        private AuthCredentials authCredentials;
         private boolean isPlainTextAllowed;
         private Duration keepAliveTime = Duration.ofSeconds(30);
         private Duration keepAliveTimeout = Duration.ofSeconds(10);
@@ -317,13 +317,13 @@ public final class MqClient implements AutoCloseable {
 
         /** Authenticates with a user name and password. By default, the client sends no credentials. */
         public Builder user(String name, String password) {
-            signIn = AuthCredentials.as(AuthCredentials.basic(name, password));
+            authCredentials = AuthCredentials.fixed(AuthCredentials.basic(name, password));
             return this;
         }
 
         /** Authenticates with a fixed bearer token. */
         public Builder token(String token) {
-            signIn = AuthCredentials.as(AuthCredentials.bearer(token));
+            authCredentials = AuthCredentials.fixed(AuthCredentials.bearer(token));
             return this;
         }
 
@@ -332,7 +332,7 @@ public final class MqClient implements AutoCloseable {
          * dedicated thread and may block.
          */
         public Builder token(Supplier<String> tokens) {
-            signIn = AuthCredentials.asking(() -> AuthCredentials.bearer(tokens.get()));
+            authCredentials = AuthCredentials.fromSupplier(() -> AuthCredentials.bearer(tokens.get()));
             return this;
         }
 
@@ -350,7 +350,7 @@ public final class MqClient implements AutoCloseable {
          */
         public Builder callCredentials(CallCredentials credentials) {
             callCredentials = credentials;
-            signIn = null;
+            authCredentials = null;
             return this;
         }
 
@@ -401,8 +401,8 @@ public final class MqClient implements AutoCloseable {
             return isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty();
         }
 
-        private CallCredentials caller() {
-            return signIn == null ? callCredentials : signIn.credentials(isPlainTextAllowed);
+        private CallCredentials effectiveCallCredentials() {
+            return authCredentials == null ? callCredentials : authCredentials.credentials(isPlainTextAllowed);
         }
 
         /**

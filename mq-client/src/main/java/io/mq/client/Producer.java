@@ -74,7 +74,7 @@ public final class Producer implements AutoCloseable {
         this.budget = budget;
         this.pipelines = pipelines;
         this.keyless =
-                new KeylessPartitioner(budget::taken, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
+                new KeylessPartitioner(budget::reservedBytes, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }
@@ -134,7 +134,7 @@ public final class Producer implements AutoCloseable {
         try {
             wake = sender.queue().append(record, size, pipelines.batchBytesMax(), cost, callback);
         } catch (RuntimeException | Error e) {
-            budget.giveBack(cost);
+            budget.release(cost);
             throw e;
         }
         if (wake) {
@@ -167,7 +167,7 @@ public final class Producer implements AutoCloseable {
         PublishRequest request = scheduled.request(message.record(), message.partition(), due);
         int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
         reserveMemory(cost);
-        return scheduled.send(request, () -> budget.giveBack(cost));
+        return scheduled.send(request, () -> budget.release(cost));
     }
 
     /**
@@ -194,12 +194,12 @@ public final class Producer implements AutoCloseable {
     }
 
     private void reserveMemory(int bytes) {
-        if (budget.tryTake(bytes)) {
+        if (budget.tryReserve(bytes)) {
             return;
         }
         try {
             boolean mayWait = !pipelines.isOnLoop();
-            if (!budget.take(bytes, mayWait ? config.blockMax() : Duration.ZERO)) {
+            if (!budget.reserve(bytes, mayWait ? config.blockMax() : Duration.ZERO)) {
                 throw Errors.bufferFull(config.bufferBytesMax());
             }
         } catch (InterruptedException e) {
@@ -217,7 +217,7 @@ public final class Producer implements AutoCloseable {
      * Returns the buffer space that unacknowledged messages currently use, in bytes, including per-message overhead.
      */
     public long bufferedBytes() {
-        return budget.taken();
+        return budget.reservedBytes();
     }
 
     /**

@@ -70,8 +70,8 @@ public final class QueueAdmin {
                 .setPageToken(pageToken)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListQueuedMessagesMethod(), request)
-                .thenApply(answer -> Page.of(
-                        answer.getMessagesList().stream().map(QueuedMessage::of).toList(), answer.getNextPageToken()));
+                .thenApply(response -> Page.of(
+                        response.getMessagesList().stream().map(QueuedMessage::of).toList(), response.getNextPageToken()));
     }
 
     /**

@@ -32,7 +32,7 @@ class AddressListTest {
 
     @AfterEach
     void close() {
-        broker.letGo();
+        broker.releaseResponses();
         first.close();
         second.close();
         broker.close();
@@ -134,13 +134,13 @@ class AddressListTest {
             List<CompletableFuture<Published>> futures = new ArrayList<>(send(producer, 0, 100));
             producer.flush();
 
-            broker.hold();
+            broker.holdResponses();
             int before = broker.framesSeen();
             futures.addAll(send(producer, 100, 2000));
             await().until(() -> broker.framesSeen() == before + 4);
             first.close();
             futures.addAll(send(producer, 2000, 2100));
-            broker.letGo();
+            broker.releaseResponses();
             producer.flush();
 
             assertThat(broker.stored(0)).isEqualTo(numbered(0, 2100));

@@ -113,7 +113,7 @@ class AdminTest {
         return (MqException) failed.getCause();
     }
 
-    private void assertAsked(String method, Object request) {
+    private void assertRequestSent(String method, Object request) {
         assertThat(fake.lastCall()).isEqualTo(new FakeAdmin.Call(method, request));
     }
 
@@ -121,7 +121,7 @@ class AdminTest {
     void createTopicSendsSettingsAndReturnsTheTopic() throws Exception {
         fake.answerWith(CreateTopicResponse.newBuilder().setTopic(DESCRIPTION).build());
         assertThat(get(admin.createTopic("orders", 2, SETTINGS))).isEqualTo(TOPIC);
-        assertAsked(
+        assertRequestSent(
                 "CreateTopic",
                 CreateTopicRequest.newBuilder()
                         .setName("orders")
@@ -136,7 +136,7 @@ class AdminTest {
                 .setTopic(TopicDescription.newBuilder().setName("orders"))
                 .build());
         assertThat(get(admin.createTopic("orders", 3)).settings()).isEqualTo(TopicSettings.NONE);
-        assertAsked(
+        assertRequestSent(
                 "CreateTopic",
                 CreateTopicRequest.newBuilder()
                         .setName("orders")
@@ -149,7 +149,7 @@ class AdminTest {
     void describeTopicReturnsTheTopic() throws Exception {
         fake.answerWith(DescribeTopicResponse.newBuilder().setTopic(DESCRIPTION).build());
         assertThat(get(admin.describeTopic("orders"))).isEqualTo(TOPIC);
-        assertAsked(
+        assertRequestSent(
                 "DescribeTopic",
                 DescribeTopicRequest.newBuilder().setName("orders").build());
     }
@@ -166,7 +166,7 @@ class AdminTest {
                 .build());
         assertThat(get(admin.listTopics("or", "this")))
                 .isEqualTo(new Page<>(List.of(new TopicSummary("orders", 2, 30, 300)), Optional.of("next")));
-        assertAsked(
+        assertRequestSent(
                 "ListTopics",
                 ListTopicsRequest.newBuilder()
                         .setNamePrefix("or")
@@ -184,7 +184,7 @@ class AdminTest {
     void alterTopicSendsOnlyChangedSettingsAndReturnsTopic() throws Exception {
         fake.answerWith(AlterTopicResponse.newBuilder().setTopic(DESCRIPTION).build());
         assertThat(get(admin.alterTopic("orders", OptionalInt.of(2), SETTINGS))).isEqualTo(TOPIC);
-        assertAsked(
+        assertRequestSent(
                 "AlterTopic",
                 AlterTopicRequest.newBuilder()
                         .setName("orders")
@@ -194,7 +194,7 @@ class AdminTest {
         TopicSettings onlySize =
                 new TopicSettings(Optional.empty(), OptionalLong.empty(), OptionalInt.of(600), Optional.empty());
         get(admin.alterTopic("orders", OptionalInt.empty(), onlySize));
-        assertAsked(
+        assertRequestSent(
                 "AlterTopic",
                 AlterTopicRequest.newBuilder()
                         .setName("orders")
@@ -206,7 +206,7 @@ class AdminTest {
     void deleteTopicSendsTopicName() throws Exception {
         fake.answerWith(DeleteTopicResponse.getDefaultInstance());
         assertThat(get(admin.deleteTopic("orders"))).isNull();
-        assertAsked(
+        assertRequestSent(
                 "DeleteTopic", DeleteTopicRequest.newBuilder().setName("orders").build());
     }
 
@@ -219,7 +219,7 @@ class AdminTest {
                 .build());
         assertThat(get(admin.listGroups("b", "this")))
                 .isEqualTo(new Page<>(List.of("billing", "books"), Optional.of("next")));
-        assertAsked(
+        assertRequestSent(
                 "ListConsumerGroups",
                 ListConsumerGroupsRequest.newBuilder()
                         .setNamePrefix("b")
@@ -272,7 +272,7 @@ class AdminTest {
                                         20,
                                         Optional.of("a"))),
                         30));
-        assertAsked(
+        assertRequestSent(
                 "DescribeConsumerGroup",
                 DescribeConsumerGroupRequest.newBuilder()
                         .setConsumerGroup("billing")
@@ -292,7 +292,7 @@ class AdminTest {
         assertThat(get(admin.offsets("orders", "billing")))
                 .containsExactly(new GroupInfo.Progress(
                         new TopicPartition("orders", 1), OptionalLong.of(5), "", 22, 17, Optional.empty()));
-        assertAsked(
+        assertRequestSent(
                 "FetchOffsets",
                 FetchOffsetsRequest.newBuilder()
                         .setTopic("orders")
@@ -305,7 +305,7 @@ class AdminTest {
         fake.answerWith(CommitOffsetResponse.newBuilder().setCommittedOffset(9).build());
         assertThat(get(admin.commit(new TopicPartition("orders", 1), "billing", 5)))
                 .isEqualTo(9);
-        assertAsked(
+        assertRequestSent(
                 "CommitOffset",
                 CommitOffsetRequest.newBuilder()
                         .setTopic("orders")
@@ -325,7 +325,7 @@ class AdminTest {
                 .build());
         assertThat(get(admin.seek("orders", "billing", OptionalInt.of(0), StartFrom.offset(3), true)))
                 .containsExactly(new Sought(0, OptionalLong.of(8), 3));
-        assertAsked(
+        assertRequestSent(
                 "Seek",
                 SeekRequest.newBuilder()
                         .setTopic("orders")
@@ -344,7 +344,7 @@ class AdminTest {
                 .build());
         assertThat(get(admin.seek("orders", "billing", OptionalInt.empty(), StartFrom.time(TIME), false)))
                 .containsExactly(new Sought(0, OptionalLong.empty(), 3), new Sought(1, OptionalLong.empty(), 4));
-        assertAsked(
+        assertRequestSent(
                 "Seek",
                 SeekRequest.newBuilder()
                         .setTopic("orders")
@@ -357,7 +357,7 @@ class AdminTest {
     void deleteGroupSendsGroupName() throws Exception {
         fake.answerWith(DeleteConsumerGroupResponse.getDefaultInstance());
         assertThat(get(admin.deleteGroup("billing"))).isNull();
-        assertAsked(
+        assertRequestSent(
                 "DeleteConsumerGroup",
                 DeleteConsumerGroupRequest.newBuilder()
                         .setConsumerGroup("billing")

@@ -50,7 +50,7 @@ class BlockingCallbacksTest extends WithRealBroker {
             forwarded.incrementAndGet();
         });
 
-        soon(() -> assertThat(forwarded).hasValue(MANY * 10));
+        eventually(() -> assertThat(forwarded).hasValue(MANY * 10));
     }
 
     @Test
@@ -72,7 +72,7 @@ class BlockingCallbacksTest extends WithRealBroker {
                 forwarded.incrementAndGet();
             });
 
-            soon(() -> assertThat(forwarded).hasValue(6));
+            eventually(() -> assertThat(forwarded).hasValue(6));
         } finally {
             one.shutdownNow();
         }
@@ -91,7 +91,7 @@ class BlockingCallbacksTest extends WithRealBroker {
                     release.await();
                 });
             }
-            soon(() -> assertThat(blocked).hasSize(MANY));
+            eventually(() -> assertThat(blocked).hasSize(MANY));
 
             CompletableFuture<String> received = new CompletableFuture<>();
             client.consumer(ConsumerConfig.alone(TOPIC).build())
@@ -114,7 +114,7 @@ class BlockingCallbacksTest extends WithRealBroker {
             Thread.sleep(50);
         });
 
-        soon(() -> assertThat(served).hasSize(MANY));
+        eventually(() -> assertThat(served).hasSize(MANY));
     }
 
     @Test

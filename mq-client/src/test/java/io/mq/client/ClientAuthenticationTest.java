@@ -42,13 +42,13 @@ class ClientAuthenticationTest {
 
     private final FakeBroker broker = FakeBroker.start(1);
     private final FakeLeaderService leaders = new FakeLeaderService();
-    private final FakeAuthInterceptor gate = new FakeAuthInterceptor(BASIC);
+    private final FakeAuthInterceptor authInterceptor = new FakeAuthInterceptor(BASIC);
     private final FakeServer first =
-            FakeServer.start(gate.before(broker.service()), gate.before(leaders.bindService()));
-    private final FakeServer second = FakeServer.start(gate.before(broker.service()));
+            FakeServer.start(authInterceptor.wrap(broker.service()), authInterceptor.wrap(leaders.bindService()));
+    private final FakeServer second = FakeServer.start(authInterceptor.wrap(broker.service()));
 
     ClientAuthenticationTest() {
-        leaders.leads(second.address());
+        leaders.setLeader(second.address());
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ class ClientAuthenticationTest {
                 Producer producer = client.producer(TOPIC)) {
             publish(producer, "a");
         }
-        assertThat(gate.calls).containsExactly("WatchLeader " + BASIC, "PublishStream " + BASIC);
+        assertThat(authInterceptor.calls).containsExactly("WatchLeader " + BASIC, "PublishStream " + BASIC);
         assertThat(second.calls("PublishStream")).isOne();
     }
 
@@ -84,27 +84,27 @@ class ClientAuthenticationTest {
             assertThat(failure.reason()).isEqualTo("SIGN_IN_FAILED");
             assertThat(failure.isRetryable()).isFalse();
         }
-        assertThat(gate.calls).hasSize(2);
+        assertThat(authInterceptor.calls).hasSize(2);
     }
 
     /** Simulates an expired token by ending the open streams with {@code UNAUTHENTICATED}, as the real server does. */
     @Test
     void streamsReconnectWithNewTokenAfterExpiry() {
-        gate.expect("Bearer first");
+        authInterceptor.expect("Bearer first");
         AtomicReference<String> token = new AtomicReference<>("first");
         try (MqClient client = client().token(token::get).build();
                 Producer producer = client.producer(TOPIC);
                 Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
             publish(producer, "a");
             token.set("second");
-            gate.expect("Bearer second");
+            authInterceptor.expect("Bearer second");
             broker.breakStreams(FakeAuthInterceptor.refusal());
             broker.groups().breakStreams(FakeAuthInterceptor.refusal());
             leaders.breakStreams(FakeAuthInterceptor.refusal());
             publish(producer, "b");
             await().until(() -> consumer.poll(Duration.ofMillis(100)).stream()
                     .anyMatch(message -> message.payloadText().equals("b")));
-            await().untilAsserted(() -> assertThat(gate.calls)
+            await().untilAsserted(() -> assertThat(authInterceptor.calls)
                     .contains("PublishStream Bearer second", "Consume Bearer second", "WatchLeader Bearer second"));
         }
         assertThat(broker.stored(0)).containsExactly("a", "b");
@@ -115,7 +115,7 @@ class ClientAuthenticationTest {
         try (MqClient client = client().user("zoë", "naïve: pass").build();
                 Producer producer = client.producer(TOPIC)) {
             publish(producer, "a");
-            gate.expect("Basic other");
+            authInterceptor.expect("Basic other");
             broker.breakStreams(FakeAuthInterceptor.refusal());
             await().untilAsserted(() -> {
                 MqException failure = catchThrowableOfType(
@@ -132,7 +132,7 @@ class ClientAuthenticationTest {
         try (MqClient client = client().user("zoë", "naïve: pass").build();
                 QueueWorker worker =
                         client.worker(WorkerConfig.group("g", TOPIC).build(), message -> {})) {
-            gate.expect("Basic other");
+            authInterceptor.expect("Basic other");
             broker.groups().breakStreams(FakeAuthInterceptor.refusal());
 
             assertThatThrownBy(worker.ended()::get)
@@ -145,7 +145,7 @@ class ClientAuthenticationTest {
 
     @Test
     void retriesUntilSupplierReturnsValidToken() {
-        gate.expect("Bearer there");
+        authInterceptor.expect("Bearer there");
         Iterator<String> tokens = List.of("away", "away", "away").iterator();
         try (MqClient client = client().token(() -> tokens.hasNext() ? tokens.next() + " now" : "there")
                         .build();
@@ -153,7 +153,7 @@ class ClientAuthenticationTest {
             publish(producer, "a");
         }
         assertThat(broker.stored(0)).containsExactly("a");
-        assertThat(gate.calls).allMatch(call -> call.endsWith(" Bearer there"));
+        assertThat(authInterceptor.calls).allMatch(call -> call.endsWith(" Bearer there"));
     }
 
     @ParameterizedTest
@@ -207,7 +207,7 @@ class ClientAuthenticationTest {
     /** Returns the authorization header that a call on this connection would carry. */
     private static String sentTo(RequestInfo connection, boolean isPlainTextAllowed) {
         AtomicReference<String> sent = new AtomicReference<>();
-        AuthCredentials.as("secret")
+        AuthCredentials.fixed("secret")
                 .credentials(isPlainTextAllowed)
                 .applyRequestMetadata(connection, Runnable::run, new MetadataApplier() {
                     @Override

@@ -67,7 +67,7 @@ class ConsumerChaosTest {
                     case 0 -> broker.groups().breakStreams();
                     case 1 -> broker.groups().damageNextBatch();
                     case 2 -> {
-                        broker.groups().stealOnce(partition);
+                        broker.groups().simulateOtherOwner(partition);
                         broker.groups().breakStreams();
                         steals++;
                     }

@@ -201,9 +201,9 @@ class ConsumerTest {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().build());
         poll(consumer, 10);
-        int port = broker.goAway();
+        int port = broker.stopServer();
         store(0, 10, 20);
-        broker.comeBack(port);
+        broker.restartServer(port);
         assertThat(poll(consumer, 10)).isEqualTo(numbered(10, 20));
     }
 
@@ -213,7 +213,7 @@ class ConsumerTest {
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);
         consumer.commitSync(Map.of(P0, 4L));
-        groups.stealOnce(P0);
+        groups.simulateOtherOwner(P0);
         groups.breakStreams();
         assertThat(poll(consumer, 6)).isEqualTo(numbered(4, 10));
         assertThat(rebalances).contains("!0").endsWith("+0");
@@ -225,11 +225,11 @@ class ConsumerTest {
         Consumer consumer = client.consumer(config().manualCommit().build());
         poll(consumer, 10);
         consumer.commitSync(Map.of(P0, 8L));
-        int port = broker.goAway();
+        int port = broker.stopServer();
         synchronized (broker) {
             groups.seek(P0, 2);
         }
-        broker.comeBack(port);
+        broker.restartServer(port);
         assertThat(poll(consumer, 8)).isEqualTo(numbered(2, 10));
     }
 
@@ -430,11 +430,11 @@ class ConsumerTest {
         consumer.poll(SHORT);
         store(0, 10, 12);
         assertThat(poll(consumer, 2)).isEqualTo(numbered(10, 12));
-        int port = broker.goAway();
+        int port = broker.stopServer();
         broker.addPartition();
         store(2, 100, 105);
         store(1, 10, 12);
-        broker.comeBack(port);
+        broker.restartServer(port);
         List<String> expected = new ArrayList<>(numbered(100, 105));
         expected.addAll(numbered(10, 12));
         assertThat(poll(consumer, 7)).containsExactlyInAnyOrderElementsOf(expected);
@@ -487,9 +487,9 @@ class ConsumerTest {
         Consumer consumer = client.consumer(config().start(StartFrom.latest()).build());
         consumer.poll(SHORT);
         await().until(() -> groups.committed(0) == 10);
-        int port = broker.goAway();
+        int port = broker.stopServer();
         store(0, 10, 12);
-        broker.comeBack(port);
+        broker.restartServer(port);
         assertThat(poll(consumer, 2)).isEqualTo(numbered(10, 12));
     }
 
@@ -609,11 +609,11 @@ class ConsumerTest {
         try (MqClient patient = patientClient()) {
             Consumer consumer = patient.consumer(config().manualCommit().build());
             poll(consumer, 10);
-            int port = broker.goAway();
+            int port = broker.stopServer();
             CompletableFuture<Void> commit = consumer.commitAsync();
             Thread closing = startClosing(consumer);
-            groups.stealOnce(P0);
-            broker.comeBack(port);
+            groups.simulateOtherOwner(P0);
+            broker.restartServer(port);
             assertEnds(closing);
             assertThat(commit)
                     .failsWithin(TIMEOUT)

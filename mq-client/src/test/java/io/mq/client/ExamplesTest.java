@@ -108,7 +108,7 @@ class ExamplesTest {
                 .build();
         FakeAuthInterceptor gate = new FakeAuthInterceptor(AuthCredentials.basic("alice", password));
         try (FakeServer server = FakeServer.start(
-                        gate.before(broker.service()),
+                        gate.wrap(broker.service()),
                         0,
                         TlsServerCredentials.create(certificate.certificate(), certificate.privateKey()));
                 MqClient client = MqClient.forAddress("localhost", server.port())

@@ -30,7 +30,7 @@ final class FakeAuthInterceptor implements ServerInterceptor {
         expected = header;
     }
 
-    ServerServiceDefinition before(ServerServiceDefinition service) {
+    ServerServiceDefinition wrap(ServerServiceDefinition service) {
         return ServerInterceptors.intercept(service, this);
     }
 

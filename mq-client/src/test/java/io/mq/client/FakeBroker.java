@@ -44,12 +44,12 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
     private final Map<String, Integer> partitions = new HashMap<>();
     private final Map<Long, Integer> epochs = new HashMap<>();
     private final Map<Long, FakePublishStream> publishStreams = new HashMap<>();
-    private final Queue<Runnable> heldAnswers = new ArrayDeque<>();
-    private final Queue<OpeningOutcome> openingFates = new ArrayDeque<>();
+    private final Queue<Runnable> heldResponses = new ArrayDeque<>();
+    private final Queue<OpeningOutcome> openingOutcomes = new ArrayDeque<>();
     private final Queue<Runnable> lateOpenings = new ArrayDeque<>();
     private final FakeGroups groups = new FakeGroups(this);
-    private Function<io.mq.proto.PublishFrame, FrameOutcome> fates = frame -> FrameOutcome.STORE;
-    private boolean holdsAnswers;
+    private Function<io.mq.proto.PublishFrame, FrameOutcome> frameOutcomes = frame -> FrameOutcome.STORE;
+    private boolean holdsResponses;
     private int framesSeen;
     private int streamsSeen;
     private FakeServer server;
@@ -90,13 +90,13 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         logs.put(new TopicPartition(TOPIC, added), new FakeLog());
     }
 
-    /** Stops the server until {@link #comeBack} is called, and returns its port. */
-    int goAway() {
+    /** Stops the server until {@link #restartServer} is called, and returns its port. */
+    int stopServer() {
         server.close();
         return server.port();
     }
 
-    void comeBack(int port) {
+    void restartServer(int port) {
         listen(port);
     }
 
@@ -104,30 +104,30 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         return groups;
     }
 
-    synchronized void setFates(Function<io.mq.proto.PublishFrame, FrameOutcome> chosen) {
-        fates = chosen;
+    synchronized void setFrameOutcomes(Function<io.mq.proto.PublishFrame, FrameOutcome> chosen) {
+        frameOutcomes = chosen;
     }
 
     synchronized FrameOutcome outcomeOf(io.mq.proto.PublishFrame frame) {
         framesSeen++;
-        return fates.apply(frame);
+        return frameOutcomes.apply(frame);
     }
 
-    /** Withholds the results of frames until {@link #letGo} is called. */
-    synchronized void hold() {
-        holdsAnswers = true;
+    /** Withholds the results of frames until {@link #releaseResponses} is called. */
+    synchronized void holdResponses() {
+        holdsResponses = true;
     }
 
-    synchronized void letGo() {
-        holdsAnswers = false;
-        while (!heldAnswers.isEmpty()) {
-            heldAnswers.remove().run();
+    synchronized void releaseResponses() {
+        holdsResponses = false;
+        while (!heldResponses.isEmpty()) {
+            heldResponses.remove().run();
         }
     }
 
     synchronized void answer(Runnable answer) {
-        if (holdsAnswers) {
-            heldAnswers.add(answer);
+        if (holdsResponses) {
+            heldResponses.add(answer);
         } else {
             answer.run();
         }
@@ -180,19 +180,19 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
 
     /** Sets how the next requests to open a stream are handled, in order. */
     synchronized void setOpeningOutcomes(OpeningOutcome... next) {
-        openingFates.addAll(List.of(next));
+        openingOutcomes.addAll(List.of(next));
     }
 
     synchronized OpeningOutcome outcomeOfOpening() {
-        return openingFates.isEmpty() ? OpeningOutcome.ANSWERED : openingFates.remove();
+        return openingOutcomes.isEmpty() ? OpeningOutcome.ANSWERED : openingOutcomes.remove();
     }
 
-    synchronized void carryOutLater(FakePublishStream stream, PublishStreamInit init) {
+    synchronized void delayOpen(FakePublishStream stream, PublishStreamInit init) {
         lateOpenings.add(() -> publishStreamOpened(stream, init));
     }
 
     /** Processes the oldest delayed request to open a stream, and returns whether it was refused. */
-    synchronized boolean isRefusedWhenCarriedOutLate() {
+    synchronized boolean isDelayedOpenRejected() {
         try {
             lateOpenings.remove().run();
             return false;

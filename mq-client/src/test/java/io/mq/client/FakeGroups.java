@@ -173,7 +173,7 @@ final class FakeGroups {
     }
 
     /** Increments the partition's generation, as if another consumer had briefly owned it. */
-    void stealOnce(TopicPartition partition) {
+    void simulateOtherOwner(TopicPartition partition) {
         synchronized (broker) {
             generations.merge(partition, 1L, Long::sum);
         }

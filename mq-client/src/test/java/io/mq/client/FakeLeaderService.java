@@ -28,12 +28,12 @@ final class FakeLeaderService extends AdminServiceImplBase {
     }
 
     /** @param address the leader's address, or empty if the responding server is the leader */
-    synchronized void leads(String address) {
-        say(current.toBuilder().setNodeId("n").setGrpcAddress(address).build());
+    synchronized void setLeader(String address) {
+        broadcast(current.toBuilder().setNodeId("n").setGrpcAddress(address).build());
     }
 
     /** Sets the address of each shard's leader. */
-    synchronized void lead(List<String> addresses) {
+    synchronized void setShardLeaders(List<String> addresses) {
         Leader.Builder next = current.toBuilder()
                 .setNodeId("n")
                 .setGrpcAddress(addresses.get(0))
@@ -42,12 +42,12 @@ final class FakeLeaderService extends AdminServiceImplBase {
                 .skip(1)
                 .forEach(address ->
                         next.addOthers(ShardLeader.newBuilder().setNodeId("n").setGrpcAddress(address)));
-        say(next.build());
+        broadcast(next.build());
     }
 
     /** Tells clients to expect a heartbeat within the given time, but never sends one. */
-    synchronized void willSpeakWithin(Duration time) {
-        say(current.toBuilder().setNextWithin(Times.toProto(time)).build());
+    synchronized void announceHeartbeatInterval(Duration time) {
+        broadcast(current.toBuilder().setNextWithin(Times.toProto(time)).build());
     }
 
     synchronized void breakStreams(StatusRuntimeException why) {
@@ -55,7 +55,7 @@ final class FakeLeaderService extends AdminServiceImplBase {
         watching.clear();
     }
 
-    private void say(Leader leader) {
+    private void broadcast(Leader leader) {
         current = leader;
         watching.forEach(each -> each.onNext(leader));
     }

@@ -67,7 +67,7 @@ final class FakePublishStream implements StreamObserver<PublishStreamRequest> {
         }
         OpeningOutcome outcome = broker.outcomeOfOpening();
         if (outcome == OpeningOutcome.LATE) {
-            broker.carryOutLater(this, init);
+            broker.delayOpen(this, init);
             end(FakeErrors.of(Status.UNAVAILABLE, "SHUTTING_DOWN"));
             return;
         }

@@ -56,32 +56,32 @@ class FilteredConsumerTest extends WithRealBroker {
     }
 
     private void awaitLastCommitted() {
-        soon(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed())
+        eventually(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed())
                 .hasValue(read.get(read.size() - 1) + 1));
     }
 
     @Test
     void pollAndSeekSkipFilteredOffsets() {
-        soon(() -> assertThat(polled()).isEqualTo(wanted(0, COUNT)));
+        eventually(() -> assertThat(polled()).isEqualTo(wanted(0, COUNT)));
         consumer.commitSync();
         awaitLastCommitted();
         read.clear();
 
         consumer.seek(new TopicPartition(TOPIC, 0), StartFrom.offset(507)).join();
 
-        soon(() -> assertThat(polled()).isEqualTo(wanted(507, COUNT)));
+        eventually(() -> assertThat(polled()).isEqualTo(wanted(507, COUNT)));
     }
 
     @Test
     void listenerReceivesEachMessageOnceAcrossBrokerRestart() throws IOException {
         consumer.listen(message -> read.add(message.offset()));
-        soon(() -> assertThat(read).isEqualTo(wanted(0, COUNT)));
+        eventually(() -> assertThat(read).isEqualTo(wanted(0, COUNT)));
         awaitLastCommitted();
 
         broker.stop();
         broker.start();
         publishRound();
 
-        soon(() -> assertThat(read).isEqualTo(wanted(0, 2 * COUNT)));
+        eventually(() -> assertThat(read).isEqualTo(wanted(0, 2 * COUNT)));
     }
 }

@@ -36,7 +36,7 @@ class ProducerChaosTest {
                 MqClient client = broker.client()) {
             Random outcome = new Random(random.nextLong());
             int trouble = 2 + random.nextInt(20);
-            broker.setFates(frame -> choose(outcome, trouble));
+            broker.setFrameOutcomes(frame -> choose(outcome, trouble));
             broker.windowBytes = 2000L + random.nextInt(20_000);
             Producer producer = client.producer(ProducerConfig.builder(TOPIC)
                     .batchBytesMax(1024 + random.nextInt(2000))

@@ -37,7 +37,7 @@ class ProducerTest {
 
     @AfterEach
     void close() {
-        broker.letGo();
+        broker.releaseResponses();
         client.close();
         broker.close();
     }
@@ -78,10 +78,10 @@ class ProducerTest {
     void reconnectsAfterManyFailedAttempts() throws Exception {
         Producer producer = client.producer(TOPIC);
         producer.send(Message.of("a").toPartition(0)).get();
-        int port = broker.goAway();
+        int port = broker.stopServer();
         CompletableFuture<Published> waiting = producer.send(Message.of("b").toPartition(0));
         await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(10)).until(() -> !waiting.isDone());
-        broker.comeBack(port);
+        broker.restartServer(port);
         assertThat(waiting.get(30, TimeUnit.SECONDS).offset()).isEqualTo(1);
     }
 
@@ -107,11 +107,11 @@ class ProducerTest {
     @Test
     void messagesAreBatchedWhileBatchIsInFlight() {
         Producer producer = client.producer(TOPIC);
-        broker.hold();
+        broker.holdResponses();
         send(producer, 0, 1);
         awaitFrames(1);
         send(producer, 1, 1000);
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
         assertThat(broker.framesSeen()).isEqualTo(2);
@@ -121,12 +121,12 @@ class ProducerTest {
     void fullBatchesArePipelinedUpToInFlightLimit() {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).framesInFlightMax(3).build());
-        broker.hold();
+        broker.holdResponses();
         send(producer, 0, 2000);
         awaitFrames(3);
         assertThat(broker.stored(0).size()).isBetween(3, 1000);
         assertThat(broker.framesSeen()).isEqualTo(3);
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 2000));
     }
@@ -135,18 +135,18 @@ class ProducerTest {
     void inFlightBytesStayWithinServerWindow() {
         broker.windowBytes = 5000;
         AtomicLong bytes = new AtomicLong();
-        broker.setFates(frame -> {
+        broker.setFrameOutcomes(frame -> {
             bytes.addAndGet(frame.getBatch().getSerializedSize());
             return FrameOutcome.STORE;
         });
         Producer producer = client.producer(config().batchBytesMax(1024).build());
-        broker.hold();
+        broker.holdResponses();
         for (int i = 0; i < 3000; i++) {
             var unused = producer.send(Message.of("0123456789"));
         }
         await().until(() -> bytes.get() > 3500);
         assertThat(bytes.get()).isLessThanOrEqualTo(5000);
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         assertThat(broker.stored()).hasSize(3000);
     }
@@ -216,13 +216,13 @@ class ProducerTest {
                 .bufferBytesMax(4096)
                 .blockMax(Duration.ZERO)
                 .build());
-        broker.hold();
+        broker.holdResponses();
         assertThatExceptionOfType(MqException.class)
                 .isThrownBy(() -> send(producer, 0, 1000))
                 .satisfies(e -> assertThat(e.reason()).isEqualTo(MqException.BUFFER_FULL))
                 .satisfies(e -> assertThat(e.isRetryable()).isTrue());
         assertThat(producer.bufferedBytes()).isLessThanOrEqualTo(4096);
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         assertThat(producer.bufferedBytes()).isZero();
     }
@@ -231,11 +231,11 @@ class ProducerTest {
     void sendBlocksWhileBufferIsFull() throws Exception {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).bufferBytesMax(4096).build());
-        broker.hold();
+        broker.holdResponses();
         Thread sender = new Thread(() -> send(producer, 0, 1000));
         sender.start();
         await().until(() -> sender.getState() == Thread.State.TIMED_WAITING);
-        broker.letGo();
+        broker.releaseResponses();
         sender.join();
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
@@ -245,11 +245,11 @@ class ProducerTest {
     void reconnectNeitherLosesNorDuplicatesMessages() {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).framesInFlightMax(4).build());
-        broker.hold();
+        broker.holdResponses();
         List<CompletableFuture<Published>> futures = send(producer, 0, 500);
         awaitFrames(4);
         broker.breakStreams();
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 500));
         for (int i = 0; i < 500; i++) {
@@ -264,9 +264,9 @@ class ProducerTest {
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 10);
         producer.flush();
-        int port = broker.goAway();
+        int port = broker.stopServer();
         send(producer, 10, 20);
-        broker.comeBack(port);
+        broker.restartServer(port);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 20));
     }
@@ -275,7 +275,7 @@ class ProducerTest {
     void retriesPreserveMessageOrder() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<Long> failOnce = new ArrayList<>(List.of(2L, 3L, 5L));
-        broker.setFates(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
+        broker.setFrameOutcomes(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
         send(producer, 0, 1000);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
@@ -286,7 +286,7 @@ class ProducerTest {
     void batchWithUnknownOutcomeIsNotDuplicatedAfterReconnect() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<FrameOutcome> first = new ArrayList<>(List.of(new FrameOutcome.Doubt(true), new FrameOutcome.Break()));
-        broker.setFates(frame -> first.isEmpty() ? FrameOutcome.STORE : first.remove(0));
+        broker.setFrameOutcomes(frame -> first.isEmpty() ? FrameOutcome.STORE : first.remove(0));
         List<CompletableFuture<Published>> futures = send(producer, 0, 500);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 500));
@@ -313,7 +313,7 @@ class ProducerTest {
     void invalidMessageDoesNotFailRestOfBatch(Compression compression) {
         Producer producer = client.producer(
                 config().batchBytesMax(1024).compression(compression).build());
-        broker.setFates(refusing("m0", "m171", "m172", "m999"));
+        broker.setFrameOutcomes(refusing("m0", "m171", "m172", "m999"));
         List<CompletableFuture<Published>> futures = send(producer, 0, 1000);
         producer.flush();
         List<String> stored = broker.stored(0);
@@ -333,12 +333,12 @@ class ProducerTest {
     @Test
     void invalidMessageIsIsolatedByBisection() {
         Producer producer = client.producer(TOPIC);
-        broker.setFates(refusing("m700"));
-        broker.hold();
+        broker.setFrameOutcomes(refusing("m700"));
+        broker.holdResponses();
         send(producer, 0, 1);
         awaitFrames(1);
         send(producer, 1, 1024);
-        broker.letGo();
+        broker.releaseResponses();
         producer.flush();
         // The producer finds the invalid message by halving the batch, which takes ten splits for 1,024 messages. The
         // limit of 100 frames also allows for the batches that are resent after each rejection.
@@ -349,15 +349,15 @@ class ProducerTest {
     @Test
     void flushWaitsForAllPartsOfSplitBatch() throws Exception {
         Producer producer = client.producer(TOPIC);
-        broker.setFates(refusing("m700"));
-        broker.hold();
+        broker.setFrameOutcomes(refusing("m700"));
+        broker.holdResponses();
         send(producer, 0, 1);
         awaitFrames(1);
         List<CompletableFuture<Published>> futures = send(producer, 1, 1024);
         Thread flusher = new Thread(producer::flush);
         flusher.start();
         await().until(() -> flusher.getState() == Thread.State.TIMED_WAITING);
-        broker.letGo();
+        broker.releaseResponses();
         flusher.join();
         assertThat(futures).allMatch(CompletableFuture::isDone);
     }
@@ -366,7 +366,7 @@ class ProducerTest {
     void rejectionFollowedByDisconnectLeavesNoSequenceGap() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         Function<io.mq.proto.PublishFrame, FrameOutcome> refusing = refusing("m90");
-        broker.setFates(frame -> frame.getFrameId() == 4 ? new FrameOutcome.Break() : refusing.apply(frame));
+        broker.setFrameOutcomes(frame -> frame.getFrameId() == 4 ? new FrameOutcome.Break() : refusing.apply(frame));
         send(producer, 0, 1000);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(without(numbered(0, 1000), "m90"));
@@ -375,7 +375,7 @@ class ProducerTest {
     @Test
     void fencedProducerFailsAllItsMessages() {
         Producer producer = client.producer(TOPIC);
-        broker.hold();
+        broker.holdResponses();
         CompletableFuture<Published> sent = send(producer, 0, 1).get(0);
         awaitFrames(1);
         CompletableFuture<Published> waiting = send(producer, 1, 2).get(0);
@@ -392,11 +392,11 @@ class ProducerTest {
         Producer producer = client.producer(TOPIC);
         send(producer, 0, 3);
         producer.flush();
-        assertThat(broker.isRefusedWhenCarriedOutLate()).isTrue();
+        assertThat(broker.isDelayedOpenRejected()).isTrue();
         broker.setOpeningOutcomes(OpeningOutcome.LATE);
         broker.breakStreams();
         send(producer, 3, 6).forEach(CompletableFuture::join);
-        assertThat(broker.isRefusedWhenCarriedOutLate()).isTrue();
+        assertThat(broker.isDelayedOpenRejected()).isTrue();
         send(producer, 6, 9).forEach(CompletableFuture::join);
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 9));
     }
@@ -445,7 +445,7 @@ class ProducerTest {
     void timedOutMessageHasUnknownOutcomeAndLaterSendsSucceed() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
+        broker.setFrameOutcomes(frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
         CompletableFuture<Published> silent = send(producer, 0, 1).get(0);
         assertThat(failureOf(silent).reason()).isEqualTo(MqException.OUTCOME_UNKNOWN);
         assertThat(failureOf(silent).isOutcomeUnknown()).isTrue();
@@ -457,7 +457,7 @@ class ProducerTest {
     void timedOutBatchLeavesNoSequenceGap() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.setFates(frame -> frame.getFrameId() == 0 ? new FrameOutcome.KeepSilent() : FrameOutcome.STORE);
+        broker.setFrameOutcomes(frame -> frame.getFrameId() == 0 ? new FrameOutcome.KeepSilent() : FrameOutcome.STORE);
         CompletableFuture<Published> lost = send(producer, 0, 1).get(0);
         assertThat(failureOf(lost).isOutcomeUnknown()).isTrue();
         send(producer, 1, 10).forEach(CompletableFuture::join);
@@ -468,7 +468,7 @@ class ProducerTest {
     void unsentMessageFailsWithDeliveryTimeout() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.goAway();
+        broker.stopServer();
         MqException failure = failureOf(send(producer, 0, 1).get(0));
         // The reason depends on whether the client notices the lost connection before it sends the message.
         assertThat(failure.reason()).isIn(MqException.DELIVERY_TIMEOUT, MqException.OUTCOME_UNKNOWN);
@@ -490,7 +490,7 @@ class ProducerTest {
     @Test
     void closeFailsUnacknowledgedMessagesAfterTimeout() {
         Producer producer = client.producer(TOPIC);
-        broker.hold();
+        broker.holdResponses();
         CompletableFuture<Published> sent = send(producer, 0, 1).get(0);
         awaitFrames(1);
         CompletableFuture<Published> waiting = send(producer, 1, 2).get(0);

@@ -19,7 +19,7 @@ class QueueAdminTest extends WithRealBroker {
 
         admin.alterGroup("early", GroupSettings.QUEUE, List.of(TOPIC)).join();
 
-        soon(() -> assertThat(admin.queue(TOPIC, "early").figures().join())
+        eventually(() -> assertThat(admin.queue(TOPIC, "early").figures().join())
                 .map(QueueFigures::ready)
                 .contains(2L));
     }
@@ -30,7 +30,7 @@ class QueueAdminTest extends WithRealBroker {
         try (QueueWorker worker = work(config(), message -> {
             throw SettleException.reject("no address");
         })) {
-            soon(() -> assertThat(settled).hasSameSizeAs(payloads));
+            eventually(() -> assertThat(settled).hasSameSizeAs(payloads));
         }
         settled.clear();
     }
@@ -78,7 +78,7 @@ class QueueAdminTest extends WithRealBroker {
         queue.redrive(List.of(dead.place()), 0).join();
         work(config(), message -> {});
 
-        soon(() -> assertThat(settled).containsExactly("to rob DONE"));
+        eventually(() -> assertThat(settled).containsExactly("to rob DONE"));
         assertThat(queue.list(DeliveryState.DEAD, "").join().items())
                 .extracting(QueuedMessage::place)
                 .containsExactly(at(2));
@@ -95,10 +95,10 @@ class QueueAdminTest extends WithRealBroker {
         assertThat(queue.stopRedrive().join().state()).isEqualTo(RedriveProgress.State.STOPPED);
         assertThat(queue.resumeRedrive().join().state()).isEqualTo(RedriveProgress.State.RUNNING);
         assertThat(queue.cancelRedrive().join().state()).isEqualTo(RedriveProgress.State.CANCELLED);
-        assertThat(figures().dead()).isPositive();
+        assertThat(queueStats().dead()).isPositive();
 
         queue.redriveAll(0).join();
-        soon(() -> assertThat(queue.redriveProgress().join().state()).isEqualTo(RedriveProgress.State.FINISHED));
-        assertThat(figures().ready()).isEqualTo(130);
+        eventually(() -> assertThat(queue.redriveProgress().join().state()).isEqualTo(RedriveProgress.State.FINISHED));
+        assertThat(queueStats().ready()).isEqualTo(130);
     }
 }

@@ -39,15 +39,15 @@ class QueueExamplesTest extends WithRealBroker {
                     String to = message.header("to").orElseThrow(() -> SettleException.reject("no address"));
                     send(to, message.payloadText());
                 });
-        soon(() -> assertThat(figures().dead()).isOne());
+        eventually(() -> assertThat(queueStats().dead()).isOne());
         for (QueuedMessage dead :
                 queue.search(DeliveryState.DEAD, "no address", "").join().items()) {
             queue.edit(dead.place(), Map.of("to", "postmaster")).join();
         }
         queue.redriveAll(100).join();
 
-        soon(() -> assertThat(sent).isEqualTo(Map.of("postmaster", "hello")));
+        eventually(() -> assertThat(sent).isEqualTo(Map.of("postmaster", "hello")));
         worker.close();
-        assertThat(figures().filtered()).isOne();
+        assertThat(queueStats().filtered()).isOne();
     }
 }

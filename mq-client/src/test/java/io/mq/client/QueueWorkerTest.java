@@ -29,11 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueWorkerTest extends WithRealBroker {
 
-    private final CountDownLatch goOn = new CountDownLatch(1);
+    private final CountDownLatch listenerLatch = new CountDownLatch(1);
 
     @AfterEach
     void letListenersEnd() {
-        goOn.countDown();
+        listenerLatch.countDown();
     }
 
     @Test
@@ -52,7 +52,7 @@ class QueueWorkerTest extends WithRealBroker {
             }
         });
 
-        soon(() -> assertThat(settled)
+        eventually(() -> assertThat(settled)
                 .containsExactlyInAnyOrder(
                         "ack DONE",
                         "throw DELAYED",
@@ -64,7 +64,7 @@ class QueueWorkerTest extends WithRealBroker {
                         "park PARKED",
                         "release READY",
                         "release DONE"));
-        assertThat(begun).contains("throw#2").doesNotContain("release#2");
+        assertThat(deliveries).contains("throw#2").doesNotContain("release#2");
         assertThat(explain(3).until().orElseThrow()).isAfter(Instant.now().plus(HOUR.dividedBy(2)));
         assertThat(explain(4).reason()).contains("no address");
     }
@@ -77,7 +77,7 @@ class QueueWorkerTest extends WithRealBroker {
             throw new IOException("no mail server" + "!".repeat(5 << 20));
         });
 
-        soon(() -> assertThat(settled).containsExactly("a DELAYED", "a DEAD"));
+        eventually(() -> assertThat(settled).containsExactly("a DELAYED", "a DEAD"));
         assertThat(explain(0).reason().orElseThrow()).startsWith("java.io.IOException: no mail server");
         assertThat(explain(0).cause()).contains("attempts_exhausted");
     }
@@ -85,13 +85,13 @@ class QueueWorkerTest extends WithRealBroker {
     @Test
     void respectsPrefetchAndConcurrencyLimits() {
         publish("a", "b", "c", "d", "e", "f", "g", "h");
-        work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> goOn.await());
+        work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> listenerLatch.await());
 
-        soon(() -> assertThat(begun).containsExactlyInAnyOrder("a#1", "b#1", "c#1"));
-        assertThat(figures().leased()).isEqualTo(5);
+        eventually(() -> assertThat(deliveries).containsExactlyInAnyOrder("a#1", "b#1", "c#1"));
+        assertThat(queueStats().leased()).isEqualTo(5);
         assertThat(explain(4).consumerId()).contains("w1");
-        goOn.countDown();
-        soon(() -> assertThat(figures().acknowledged()).isEqualTo(8));
+        listenerLatch.countDown();
+        eventually(() -> assertThat(queueStats().acknowledged()).isEqualTo(8));
     }
 
     @ParameterizedTest
@@ -99,20 +99,20 @@ class QueueWorkerTest extends WithRealBroker {
     void nackBlocksLaterMessagesOfSameKeyWithoutUsingTheirAttempts(boolean keyRuns, int leased) {
         publish("k:1", "k:2", "k:3", "other:1");
         work(config().concurrency(4).keyRuns(keyRuns), message -> {
-            goOn.await();
+            listenerLatch.await();
             if (message.offset() == 1 && message.attempt() == 1) {
                 throw SettleException.nack(HOUR, "later");
             }
         });
-        soon(() -> assertThat(begun).hasSize(2));
-        assertThat(figures().leased()).isEqualTo(leased);
-        goOn.countDown();
-        soon(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DELAYED", "other:1 DONE"));
+        eventually(() -> assertThat(deliveries).hasSize(2));
+        assertThat(queueStats().leased()).isEqualTo(leased);
+        listenerLatch.countDown();
+        eventually(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DELAYED", "other:1 DONE"));
         assertThat(explain(2).behindOffset()).hasValue(1);
 
         assertThat(queue.free(List.of(at(1))).join()).isOne();
 
-        soon(() -> assertThat(begun)
+        eventually(() -> assertThat(deliveries)
                 .filteredOn(one -> one.startsWith("k"))
                 .containsExactly("k:1#1", "k:2#1", "k:2#2", "k:3#1"));
     }
@@ -141,7 +141,7 @@ class QueueWorkerTest extends WithRealBroker {
             });
         }
 
-        soon(() -> assertThat(figures().acknowledged()).as("seed %d", seed).isEqualTo(count));
+        eventually(() -> assertThat(queueStats().acknowledged()).as("seed %d", seed).isEqualTo(count));
         assertThat(done.values())
                 .as("seed %d", seed)
                 .hasSize(keys)
@@ -153,29 +153,29 @@ class QueueWorkerTest extends WithRealBroker {
     void renewsLeasesOfRunningAndPrefetchedMessages() {
         Duration lease = Duration.ofSeconds(3);
         publish("a", "b");
-        work(config().lease(lease), message -> goOn.await());
-        soon(() -> assertThat(begun).hasSize(1));
+        work(config().lease(lease), message -> listenerLatch.await());
+        eventually(() -> assertThat(deliveries).hasSize(1));
         Instant end = explain(1).until().orElseThrow();
 
-        soon(() -> assertThat(explain(1).until().orElseThrow()).isAfter(end.plus(lease)));
-        goOn.countDown();
+        eventually(() -> assertThat(explain(1).until().orElseThrow()).isAfter(end.plus(lease)));
+        listenerLatch.countDown();
 
-        soon(() -> assertThat(settled).containsExactly("a DONE", "b DONE"));
-        assertThat(begun).containsExactly("a#1", "b#1");
+        eventually(() -> assertThat(settled).containsExactly("a DONE", "b DONE"));
+        assertThat(deliveries).containsExactly("a#1", "b#1");
     }
 
     @Test
     void settlesHeldMessagesAfterBrokerRestart() throws IOException {
         publish("k:1", "k:2", "c", "d");
-        work(config().prefetch(3), message -> goOn.await());
-        soon(() -> assertThat(begun).hasSize(1));
+        work(config().prefetch(3), message -> listenerLatch.await());
+        eventually(() -> assertThat(deliveries).hasSize(1));
 
         broker.stop();
-        goOn.countDown();
+        listenerLatch.countDown();
         broker.start();
 
-        soon(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DONE", "c DONE", "d DONE"));
-        assertThat(begun).containsExactlyInAnyOrder("k:1#1", "k:2#1", "c#1", "d#1");
+        eventually(() -> assertThat(settled).containsExactlyInAnyOrder("k:1 DONE", "k:2 DONE", "c DONE", "d DONE"));
+        assertThat(deliveries).containsExactlyInAnyOrder("k:1#1", "k:2#1", "c#1", "d#1");
     }
 
     @Test
@@ -185,21 +185,21 @@ class QueueWorkerTest extends WithRealBroker {
         try (Relay relay = new Relay(broker.port());
                 MqClient far = relay.client()) {
             work(far, config(), message -> turns.acquire());
-            soon(() -> assertThat(begun).hasSize(1));
-            relay.loseAnswers();
+            eventually(() -> assertThat(deliveries).hasSize(1));
+            relay.dropResponses();
             turns.release();
-            soon(() -> assertThat(explain(0).state()).isEqualTo(DeliveryState.DONE));
+            eventually(() -> assertThat(explain(0).state()).isEqualTo(DeliveryState.DONE));
             Instant end = explain(1).until().orElseThrow();
 
             relay.cut();
             relay.resume();
 
-            soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST?"));
+            eventually(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST?"));
             assertThat(explain(1).until().orElseThrow()).as("renewed at once").isAfter(end);
             turns.release(2);
-            soon(() -> assertThat(settled).endsWith("k:2 DONE", "k:3 DONE"));
+            eventually(() -> assertThat(settled).endsWith("k:2 DONE", "k:3 DONE"));
         }
-        assertThat(begun).containsExactly("k:1#1", "k:2#1", "k:3#1");
+        assertThat(deliveries).containsExactly("k:1#1", "k:2#1", "k:3#1");
     }
 
     @ParameterizedTest
@@ -213,43 +213,43 @@ class QueueWorkerTest extends WithRealBroker {
                 MqClient far = relay.client()) {
             work(far, config(), message -> {
                 running.set(message);
-                goOn.await();
+                listenerLatch.await();
             });
-            soon(() -> assertThat(begun).hasSize(1));
+            eventually(() -> assertThat(deliveries).hasSize(1));
             relay.cut();
             try (QueueWorker other =
                     client.worker(WorkerConfig.group(GROUP, TOPIC).build(), message -> {})) {
-                soon(() -> assertThat(figures().acknowledged()).isEqualTo(3));
+                eventually(() -> assertThat(queueStats().acknowledged()).isEqualTo(3));
             }
 
             if (!finishesMeanwhile) {
                 relay.resume();
-                soon(() -> assertThat(running.get().isLeaseLost()).isTrue());
+                eventually(() -> assertThat(running.get().isLeaseLost()).isTrue());
             }
-            goOn.countDown();
+            listenerLatch.countDown();
             relay.resume();
             publish("d");
 
-            soon(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST", "d DONE"));
+            eventually(() -> assertThat(settled).containsExactly("k:1 LEASE_LOST", "d DONE"));
         }
-        assertThat(begun).containsExactly("k:1#1", "d#1");
+        assertThat(deliveries).containsExactly("k:1#1", "d#1");
     }
 
     @Test
     void closeReleasesPrefetchedMessagesAndWaitsForRunningListener() {
         publish("a", "b", "c");
-        QueueWorker worker = work(config(), message -> goOn.await());
-        soon(() -> assertThat(begun).hasSize(1));
+        QueueWorker worker = work(config(), message -> listenerLatch.await());
+        eventually(() -> assertThat(deliveries).hasSize(1));
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(worker::close);
         work(config(), message -> {});
 
-        soon(() -> assertThat(settled).containsExactlyInAnyOrder("b DONE", "c DONE"));
+        eventually(() -> assertThat(settled).containsExactlyInAnyOrder("b DONE", "c DONE"));
         assertThat(closed).isNotDone();
-        goOn.countDown();
+        listenerLatch.countDown();
         closed.join();
         assertThat(settled).endsWith("a DONE");
-        assertThat(begun).containsExactlyInAnyOrder("a#1", "b#1", "c#1");
+        assertThat(deliveries).containsExactlyInAnyOrder("a#1", "b#1", "c#1");
         assertThat(worker.ended()).isCompleted();
     }
 
@@ -260,18 +260,18 @@ class QueueWorkerTest extends WithRealBroker {
         CountDownLatch left = new CountDownLatch(1);
         QueueWorker worker = work(config(), message -> {
             try {
-                goOn.await();
+                listenerLatch.await();
             } finally {
                 left.countDown();
             }
         });
-        soon(() -> assertThat(begun).hasSize(1));
+        eventually(() -> assertThat(deliveries).hasSize(1));
 
         worker.close(Duration.ZERO);
 
         left.await();
         assertThat(settled).containsExactly("a CLIENT_CLOSED");
-        soon(() -> assertThat(explain(0).attempts()).isOne());
+        eventually(() -> assertThat(explain(0).attempts()).isOne());
     }
 
     @Test

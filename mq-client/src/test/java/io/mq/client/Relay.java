@@ -15,18 +15,18 @@ import java.util.function.BooleanSupplier;
 /** A TCP proxy between a client and a test server that can drop responses and connections. */
 final class Relay implements AutoCloseable {
 
-    private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final ServerSocket serverSocket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new ArrayList<>();
     private final int serverPort;
-    private volatile boolean losesAnswers;
+    private volatile boolean dropsResponses;
     private boolean isCut;
 
     Relay(int serverPort) throws IOException {
         this.serverPort = serverPort;
         Future<?> unused = threads.submit(() -> {
             while (true) {
-                pass(entrance.accept());
+                pass(serverSocket.accept());
             }
         });
     }
@@ -39,7 +39,7 @@ final class Relay implements AutoCloseable {
         Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
         sockets.addAll(List.of(client, server));
         copy(client, server, () -> false);
-        copy(server, client, () -> losesAnswers);
+        copy(server, client, () -> dropsResponses);
     }
 
     private void copy(Socket from, Socket to, BooleanSupplier isLost) {
@@ -57,12 +57,12 @@ final class Relay implements AutoCloseable {
     }
 
     MqClient client() {
-        return MqClient.forAddress("127.0.0.1", entrance.getLocalPort()).build();
+        return MqClient.forAddress("127.0.0.1", serverSocket.getLocalPort()).build();
     }
 
     /** Drops all responses until the next {@link #cut}. */
-    void loseAnswers() {
-        losesAnswers = true;
+    void dropResponses() {
+        dropsResponses = true;
     }
 
     /** Closes all connections, and rejects new ones until {@link #resume} is called. */
@@ -71,7 +71,7 @@ final class Relay implements AutoCloseable {
         for (Socket socket : sockets) {
             socket.close();
         }
-        losesAnswers = false;
+        dropsResponses = false;
     }
 
     synchronized void resume() {
@@ -80,7 +80,7 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        entrance.close();
+        serverSocket.close();
         cut();
         threads.shutdown();
     }

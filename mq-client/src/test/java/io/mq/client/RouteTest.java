@@ -25,17 +25,17 @@ class RouteTest {
     private static final String CONSUME = "Consume";
 
     private final FakeBroker broker = FakeBroker.start(1);
-    private final FakeLeaderService firstSays = new FakeLeaderService();
-    private final FakeLeaderService secondSays = new FakeLeaderService();
-    private final FakeServer first = FakeServer.start(broker.service(), firstSays.bindService());
-    private final FakeServer second = FakeServer.start(broker.service(), secondSays.bindService());
+    private final FakeLeaderService firstLeaderService = new FakeLeaderService();
+    private final FakeLeaderService secondLeaderService = new FakeLeaderService();
+    private final FakeServer first = FakeServer.start(broker.service(), firstLeaderService.bindService());
+    private final FakeServer second = FakeServer.start(broker.service(), secondLeaderService.bindService());
     private final FakeServer third = FakeServer.start(broker.service());
     private final MqClient client =
             MqClient.forAddresses(List.of(first.address(), second.address())).build();
 
     @AfterEach
     void close() {
-        broker.letGo();
+        broker.releaseResponses();
         client.close();
         first.close();
         second.close();
@@ -65,7 +65,7 @@ class RouteTest {
 
     @Test
     void streamsOpenDirectlyAtLeader() {
-        firstSays.leads(third.address());
+        firstLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC);
                 Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
             send(producer, 0, 10);
@@ -78,7 +78,7 @@ class RouteTest {
 
     @Test
     void streamsUseBootstrapServerIfItIsLeader() {
-        firstSays.leads("");
+        firstLeaderService.setLeader("");
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
         }
@@ -87,15 +87,15 @@ class RouteTest {
 
     @Test
     void streamsFollowTheLeaderAndLoseNothing() {
-        firstSays.leads("");
+        firstLeaderService.setLeader("");
         try (Producer producer = client.producer(TOPIC);
                 Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
             send(producer, 0, 10);
             poll(consumer, 10);
-            firstSays.leads(third.address());
+            firstLeaderService.setLeader(third.address());
             await().until(() -> third.calls(PUBLISH) == 1 && third.calls(CONSUME) == 1);
             send(producer, 10, 20);
-            firstSays.leads(second.address());
+            firstLeaderService.setLeader(second.address());
             await().until(() -> second.calls(PUBLISH) == 1 && second.calls(CONSUME) == 1);
             send(producer, 20, 30);
             poll(consumer, 20);
@@ -105,17 +105,17 @@ class RouteTest {
 
     @Test
     void producerSwitchesFromUnresponsiveLeaderToNewLeader() {
-        firstSays.leads(third.address());
+        firstLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
-            broker.hold();
+            broker.holdResponses();
             var inDoubt = producer.send(Message.of("m10"));
             await().until(() -> broker.framesSeen() == 11);
 
-            firstSays.leads("");
+            firstLeaderService.setLeader("");
 
             await().until(() -> first.calls(PUBLISH) == 1);
-            broker.letGo();
+            broker.releaseResponses();
             assertThat(inDoubt.join().offset()).isEqualTo(10);
         }
         assertStored(11);
@@ -124,7 +124,7 @@ class RouteTest {
     @Test
     void usesBootstrapServerIfLeaderIsUnreachable() {
         try (DeadAddress dead = new DeadAddress()) {
-            firstSays.leads(dead.toString());
+            firstLeaderService.setLeader(dead.toString());
             try (Producer producer = client.producer(TOPIC)) {
                 send(producer, 0, 10);
             }
@@ -134,7 +134,7 @@ class RouteTest {
 
     @Test
     void streamsFallBackToBootstrapServerWhenLeaderStops() {
-        firstSays.leads(third.address());
+        firstLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
             third.close();
@@ -147,11 +147,11 @@ class RouteTest {
     @Test
     @Tag("slow")
     void switchesToNextServerWhenHeartbeatsStop() {
-        firstSays.leads("");
-        secondSays.leads("");
+        firstLeaderService.setLeader("");
+        secondLeaderService.setLeader("");
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);
-            firstSays.willSpeakWithin(Duration.ofMillis(50));
+            firstLeaderService.announceHeartbeatInterval(Duration.ofMillis(50));
             await().until(() -> second.calls(PUBLISH) == 1);
             send(producer, 10, 20);
         }
@@ -170,12 +170,12 @@ class RouteTest {
     void eachPartitionIsRoutedToItsShardLeader() {
         broker.createTopic("spread", 3);
         broker.partitionShards = List.of(1, 0, 2);
-        firstSays.lead(List.of("", second.address(), third.address()));
+        firstLeaderService.setShardLeaders(List.of("", second.address(), third.address()));
         try (Producer producer = client.producer("spread")) {
             sendToEach(producer, 3, 0);
             assertThat(List.of(first.calls(PUBLISH), second.calls(PUBLISH), third.calls(PUBLISH)))
                     .containsExactly(1, 1, 1);
-            firstSays.lead(List.of("", third.address(), third.address()));
+            firstLeaderService.setShardLeaders(List.of("", third.address(), third.address()));
             await().until(() -> third.calls(PUBLISH) == 2);
             sendToEach(producer, 3, 1);
         }
@@ -189,7 +189,7 @@ class RouteTest {
     void bothShardStreamsFailOverWhenTheirSharedLeaderStops() {
         broker.createTopic("spread", 3);
         broker.partitionShards = List.of(0, 1, 2);
-        firstSays.lead(List.of("", third.address(), third.address()));
+        firstLeaderService.setShardLeaders(List.of("", third.address(), third.address()));
         try (Producer producer = client.producer("spread")) {
             sendToEach(producer, 3, 0);
             await().until(() -> third.calls(PUBLISH) == 2);
@@ -211,11 +211,11 @@ class RouteTest {
     /** Streams with the same producer id fence each other, so a producer's stream to each shard needs its own id. */
     @Test
     void producerHasADifferentIdInEachShard() {
-        assertThat(ShardPipelines.idIn(42, 0)).isEqualTo(42);
-        assertThat(ShardPipelines.idIn(0, 3)).isZero();
-        assertThat(IntStream.range(0, 64).mapToObj(shard -> ShardPipelines.idIn(42, shard)))
+        assertThat(ShardPipelines.producerIdForShard(42, 0)).isEqualTo(42);
+        assertThat(ShardPipelines.producerIdForShard(0, 3)).isZero();
+        assertThat(IntStream.range(0, 64).mapToObj(shard -> ShardPipelines.producerIdForShard(42, shard)))
                 .doesNotHaveDuplicates()
                 .doesNotContain(0L);
-        assertThat(ShardPipelines.idIn(42, 3)).isEqualTo(ShardPipelines.idIn(42, 3));
+        assertThat(ShardPipelines.producerIdForShard(42, 3)).isEqualTo(ShardPipelines.producerIdForShard(42, 3));
     }
 }

@@ -24,7 +24,7 @@ final class SilentAddress implements AutoCloseable {
     SilentAddress() {
         try {
             listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            while (isTaken()) {
+            while (tryConnect()) {
                 // Keep connecting until the backlog is full.
             }
         } catch (IOException e) {
@@ -32,7 +32,7 @@ final class SilentAddress implements AutoCloseable {
         }
     }
 
-    private boolean isTaken() throws IOException {
+    private boolean tryConnect() throws IOException {
         Socket socket = new Socket();
         queued.add(socket);
         try {

@@ -67,11 +67,11 @@ class TimedMessagesTest extends WithRealBroker {
                 .join();
         producer.send(Message.of("long").withTtl(HOUR)).join();
         Instant expired = Instant.now().plusMillis(2);
-        soon(() -> assertThat(Instant.now()).isAfter(expired));
+        eventually(() -> assertThat(Instant.now()).isAfter(expired));
 
         work(config(), message -> {});
 
-        soon(() -> assertThat(settled).containsExactly("long DONE"));
+        eventually(() -> assertThat(settled).containsExactly("long DONE"));
         assertThat(explain(0).state()).isEqualTo(DeliveryState.EXPIRED);
         assertThatThrownBy(() -> Message.of("a").withTtl(Duration.ZERO)).hasMessageContaining("1 ms or more");
     }

@@ -64,7 +64,7 @@ class TlsFilesTest {
         return of.privateKey().toPath();
     }
 
-    private static ServerCredentials wantsKnownClients() throws Exception {
+    private static ServerCredentials mutualTlsCredentials() throws Exception {
         return TlsServerCredentials.newBuilder()
                 .keyManager(server.certificate(), server.privateKey())
                 .trustManager(known.certificate())
@@ -82,7 +82,7 @@ class TlsFilesTest {
     @Test
     void publishesOverMutualTls() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
-                FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients())) {
+                FakeServer secure = FakeServer.start(broker.service(), 0, mutualTlsCredentials())) {
             assertPublishes(
                     MqClient.forTarget(secure.address()).tls(chain(server)).certificate(chain(known), key(known)));
 
@@ -93,7 +93,7 @@ class TlsFilesTest {
     @Test
     void missingClientCertificateFailsWithCertificateAlert() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
-                FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients());
+                FakeServer secure = FakeServer.start(broker.service(), 0, mutualTlsCredentials());
                 MqClient client = MqClient.forTarget(secure.address())
                         .tls(chain(server))
                         .deadline(Duration.ofSeconds(2))
@@ -107,7 +107,7 @@ class TlsFilesTest {
     @Test
     void plaintextConnectionErrorSuggestsTls() throws Exception {
         try (FakeBroker broker = FakeBroker.start(1);
-                FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients());
+                FakeServer secure = FakeServer.start(broker.service(), 0, mutualTlsCredentials());
                 MqClient client = MqClient.forTarget(secure.address())
                         .deadline(Duration.ofSeconds(2))
                         .build()) {
@@ -131,12 +131,12 @@ class TlsFilesTest {
         Files.copy(chain(known), chain, StandardCopyOption.REPLACE_EXISTING);
         // The client's certificate has been replaced, but its key has not. This reload must not pair the new
         // certificate with the old key.
-        files.readAgain();
+        files.reload();
         Files.copy(key(known), key, StandardCopyOption.REPLACE_EXISTING);
-        files.readAgain();
+        files.reload();
 
         try (FakeBroker broker = FakeBroker.start(1);
-                FakeServer secure = FakeServer.start(broker.service(), 0, wantsKnownClients())) {
+                FakeServer secure = FakeServer.start(broker.service(), 0, mutualTlsCredentials())) {
             assertPublishes(MqClient.forTarget(secure.address()).channelCredentials(files.credentials()));
 
             assertThat(broker.stored(0)).containsExactly("a");

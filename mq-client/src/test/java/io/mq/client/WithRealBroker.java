@@ -24,7 +24,7 @@ abstract class WithRealBroker {
     static final Duration HOUR = Duration.ofHours(1);
 
     /** The deliveries that listeners have started, each recorded as {@code payload#attempt}. */
-    final List<String> begun = new CopyOnWriteArrayList<>();
+    final List<String> deliveries = new CopyOnWriteArrayList<>();
 
     /**
      * The settlement results. A success is recorded as the payload and the new state, such as {@code a DONE}. A failure
@@ -82,12 +82,12 @@ abstract class WithRealBroker {
 
     QueueWorker work(MqClient by, WorkerConfig.Builder config, QueueListener listener) {
         return by.worker(config.build(), message -> {
-            begun.add(message.payloadText() + "#" + message.attempt());
+            deliveries.add(message.payloadText() + "#" + message.attempt());
             listener.onMessage(message);
         });
     }
 
-    QueueFigures figures() {
+    QueueFigures queueStats() {
         return queue.figures().join().orElseThrow();
     }
 
@@ -99,7 +99,7 @@ abstract class WithRealBroker {
         return new MessagePlace(0, offset);
     }
 
-    static void soon(org.awaitility.core.ThrowingRunnable assertion) {
+    static void eventually(org.awaitility.core.ThrowingRunnable assertion) {
         await().pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(20))
                 .untilAsserted(assertion);

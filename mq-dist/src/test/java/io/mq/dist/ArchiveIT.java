@@ -46,7 +46,7 @@ class ArchiveIT {
                 echo -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m >>"$UNPACKED/server-config/jvm.options"
                 """);
         node = shell.start("exec mq server --addr $GRPC");
-        node.awaitGreeting();
+        node.awaitReady();
     }
 
     @AfterAll

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DebianServiceIT {
     /** A leader reports this metric for each follower. The test adds it because its node has no followers. */
-    private static final String OF_FOLLOWERS = "mq_shard_lag_entries{node=\"n2\",shard=\"0\"} 0\n";
+    private static final String FOLLOWER_METRIC = "mq_shard_lag_entries{node=\"n2\",shard=\"0\"} 0\n";
 
     private Shell shell;
     private Path root;
@@ -41,7 +41,7 @@ class DebianServiceIT {
         configure();
         secure();
         try (Job service = debian.startService()) {
-            service.awaitGreeting();
+            service.awaitReady();
             // Queue groups are enabled by "cluster upgrade". Retry that command, because it fails until the node is the
             // leader.
             await().atMost(Shell.TIMEOUT)
@@ -51,7 +51,7 @@ class DebianServiceIT {
             assertThat(shell.run("admin consume jobs --group workers --count 1"))
                     .isEqualTo("hello\n");
 
-            assertMonitoringAsksForWhatIsThere();
+            assertMonitoringQueriesMatchMetrics();
 
             service.process().destroy();
             assertThat(service.end().status()).isZero();
@@ -93,11 +93,11 @@ class DebianServiceIT {
         shell.define("admin", "exec mq \"$@\" --ca ca.pem --user admin --password-file password");
     }
 
-    private void assertMonitoringAsksForWhatIsThere() throws IOException {
+    private void assertMonitoringQueriesMatchMetrics() throws IOException {
         shell.export(
                 "TOKEN",
                 member(shell.run("admin access create-token prometheus --only 'describe cluster' --json"), "secret"));
-        Metrics metrics = new Metrics(OF_FOLLOWERS
+        Metrics metrics = new Metrics(FOLLOWER_METRIC
                 + shell.run("curl -fsS --noproxy '*' --cacert ca.pem --oauth2-bearer $TOKEN $MQ_SERVER/metrics"));
 
         for (String file : List.of("grafana-dashboard.json", "prometheus-alerts.yml")) {

@@ -36,7 +36,7 @@ final class Shell {
             return new Outcome(process.exitValue(), Files.readString(output), Files.readString(errors));
         }
 
-        void awaitGreeting() throws IOException {
+        void awaitReady() throws IOException {
             await().atMost(TIMEOUT)
                     .until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
             assertThat(process.isAlive())

@@ -79,7 +79,7 @@ public final class GrpcServer implements Closeable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     /** How often the server looks for open streams that are no longer authorized, and ends them. */
-    private static final Duration LOST_SESSIONS_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SESSION_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * Netty's write buffer limits, which bound the bytes written to a socket in one system call. With the default of 64
@@ -131,16 +131,16 @@ public final class GrpcServer implements Closeable {
         ScheduledExecutorService queries = queries();
         HealthReporter health = new HealthReporter(broker);
         UnaryResponder responses = new UnaryResponder(loops, queries, broker::caughtUp);
-        MethodPermissions needs = new MethodPermissions(config.isReflectionOpen());
-        AuthInterceptor calls = new AuthInterceptor(sessions, needs, loops);
-        Forwarding forwarding = new Forwarding(broker, calls, loops, tls.dialing());
+        MethodPermissions permissions = new MethodPermissions(config.isReflectionOpen());
+        AuthInterceptor auth = new AuthInterceptor(sessions, permissions, loops);
+        Forwarding forwarding = new Forwarding(broker, auth, loops, tls.dialing());
         ConsumeConfig consumeConfig = new ConsumeConfig(config.heartbeatInterval(), config.releaseTimeout(), queries);
         GroupCoordinators coordinators =
                 new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
-        BatchCalls batches = new BatchCalls(broker, calls, coordinators, responses, loops, consumeConfig);
+        BatchCalls batches = new BatchCalls(broker, auth, coordinators, responses, loops, consumeConfig);
         AdminService admin = new AdminService(
-                broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), calls);
-        LongLivedCalls longLived = new LongLivedCalls(loops, calls);
+                broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), auth);
+        LongLivedCalls longLived = new LongLivedCalls(loops, auth);
         MemoryBudget memory = broker.memory();
         OpenCalls open = new OpenCalls(memory.account(Share.CONNECTIONS));
         LargeSendBudget sendBudget = new LargeSendBudget(memory.account(Share.GRPC_RESPONSES), System::nanoTime);
@@ -149,8 +149,8 @@ public final class GrpcServer implements Closeable {
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops, outboundFlows);
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
-            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(calls, responses)
-                    .in(new MessageQueueService(responses, loops, calls, coordinators, queries).bindService())));
+            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses)
+                    .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService())));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))
@@ -158,7 +158,7 @@ public final class GrpcServer implements Closeable {
                             new Routing(broker, new LargePublishes(memory, loops).in(queue), forwarding))
                     .addTransportFilter(forwarding)
                     .addTransportFilter(new ClientConnections(outboundFlows))
-                    .intercept(calls)
+                    .intercept(auth)
                     .intercept(outboundFlows)
                     .intercept(new ClientAddress())
                     .intercept(inbound)
@@ -166,14 +166,14 @@ public final class GrpcServer implements Closeable {
                     .addStreamTracerFactory(inbound)
                     .addStreamTracerFactory(open)
                     .build();
-            needs.requireAll(server.getServices());
+            permissions.requireAll(server.getServices());
             server.start();
             health.startOn(queries);
             sendBudget.startOn(queries);
             var unused = queries.scheduleWithFixedDelay(
-                    sessions::endLost,
-                    LOST_SESSIONS_INTERVAL.toMillis(),
-                    LOST_SESSIONS_INTERVAL.toMillis(),
+                    sessions::endUnauthorized,
+                    SESSION_CHECK_INTERVAL.toMillis(),
+                    SESSION_CHECK_INTERVAL.toMillis(),
                     TimeUnit.MILLISECONDS);
             return new GrpcServer(
                     broker,
@@ -191,7 +191,7 @@ public final class GrpcServer implements Closeable {
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
                     "cannot listen for gRPC on %s: %s; stop the process that listens there or choose another --addr"
-                            .formatted(shown(config.addresses()), rootMessage(e)),
+                            .formatted(formatAddresses(config.addresses()), rootMessage(e)),
                     e);
         } catch (RuntimeException | Error e) {
             stop(queries, loops);
@@ -256,7 +256,7 @@ public final class GrpcServer implements Closeable {
         return root instanceof UnresolvedAddressException ? "unknown host" : root.getMessage();
     }
 
-    private static String shown(List<InetSocketAddress> addresses) {
+    private static String formatAddresses(List<InetSocketAddress> addresses) {
         return addresses.stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(" and "));
     }
 

@@ -50,7 +50,7 @@ public class GrpcServerBean {
             StartupReport.failed(e);
             throw e;
         }
-        broker.status().servesGrpcAt(server.addresses());
+        broker.status().setGrpcAddresses(server.addresses());
         StartupReport.started(
                 "grpc",
                 server.addresses().stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(", ")));

@@ -37,7 +37,7 @@ class CompressedRequestsTest {
     final ServerFixture leader = ServerFixture.with();
 
     @RegisterExtension
-    final ServerFixture front = ServerFixture.with().ledBy(leadership);
+    final ServerFixture follower = ServerFixture.with().ledBy(leadership);
 
     /** Whether a call reaches the leader directly or is forwarded by another node. */
     private enum Way {
@@ -52,7 +52,7 @@ class CompressedRequestsTest {
     }
 
     private ServerFixture at(Way way) {
-        return way == Way.DIRECT ? leader : front;
+        return way == Way.DIRECT ? leader : follower;
     }
 
     private static PublishBatchRequest request(String... payloads) {
@@ -197,15 +197,15 @@ class CompressedRequestsTest {
     /** A small compressed request must not be charged as if it had the maximum size. */
     @Test
     void forwardedCompressedRequestIsCountedAtItsDecompressedSize() throws Exception {
-        MessageQueueServiceBlockingStub queue = front.queue().withCompression("gzip");
+        MessageQueueServiceBlockingStub queue = follower.queue().withCompression("gzip");
         var unused = queue.publish(Requests.message("t", "connected").build());
-        long before = front.broker().status().counters().forwarded().bytes();
+        long before = follower.broker().status().counters().forwarded().bytes();
 
         assertThat(queue.publish(Requests.message("t", "x".repeat(1000)).build())
                         .getOffset())
                 .isEqualTo(1);
 
-        assertThat(front.broker().status().counters().forwarded().bytes() - before)
+        assertThat(follower.broker().status().counters().forwarded().bytes() - before)
                 .isBetween(1000L, 1200L);
         assertThatCall(() -> queue.publish(Requests.message("nowhere", "x").build()))
                 .hasReason(Reason.TOPIC_NOT_FOUND);

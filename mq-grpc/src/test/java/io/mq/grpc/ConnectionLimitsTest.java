@@ -40,21 +40,21 @@ class ConnectionLimitsTest {
      * Asserts that the fixture's shared connection is still served. That connection counts towards the connection
      * limit.
      */
-    private void assertOthersGoOn() {
+    private void assertOtherClientsAreServed() {
         assertThatCode(() -> server.queue().listTopics(ListTopicsRequest.getDefaultInstance()))
                 .doesNotThrowAnyException();
     }
 
     @Test
     void connectionAboveLimitIsClosedWithoutAffectingOthers() throws IOException {
-        assertOthersGoOn();
+        assertOtherClientsAreServed();
         try (RawHttp2 second = RawHttp2.connect(server.address()).awaitSettings();
                 RawHttp2 third = RawHttp2.connect(server.address()).awaitSettings()) {
 
             assertThat(tryToConnect()).isEmpty();
             assertThat(tryToConnect()).isEmpty();
 
-            assertOthersGoOn();
+            assertOtherClientsAreServed();
             second.beginCall(1, PUBLISH);
             third.beginCall(1, PUBLISH);
         }
@@ -62,7 +62,7 @@ class ConnectionLimitsTest {
 
     @Test
     void closedConnectionNoLongerCountsTowardsLimit() throws IOException {
-        assertOthersGoOn();
+        assertOtherClientsAreServed();
         for (int round = 0; round < 3; round++) {
             List<RawHttp2> full = new ArrayList<>();
             // Retry, because the server may not have noticed yet that the previous iteration closed its connections.
@@ -102,7 +102,7 @@ class ConnectionLimitsTest {
             assertThat(connection.await(RawHttp2.RST_STREAM).orElseThrow().stream())
                     .isEqualTo(2 * CALLS_MAX + 5);
         }
-        assertOthersGoOn();
+        assertOtherClientsAreServed();
     }
 
     @Test
@@ -125,7 +125,7 @@ class ConnectionLimitsTest {
 
     @Test
     void connectionWithTooManyResetsIsClosedWithoutAffectingOthers() throws IOException {
-        assertOthersGoOn();
+        assertOtherClientsAreServed();
         try (RawHttp2 attacker = RawHttp2.connect(server.address()).awaitSettings()) {
             assertThat(resetMany(attacker, 2 * RESETS_MAX))
                     .hasValueSatisfying(goAway -> assertThat(goAway.error()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM));
@@ -133,7 +133,7 @@ class ConnectionLimitsTest {
                     .as("what follows the GOAWAY until the end of the connection")
                     .isEmpty();
         }
-        assertOthersGoOn();
+        assertOtherClientsAreServed();
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ConsumeTest {
 
-    private static final long MUCH = 1L << 40;
+    private static final long AMPLE_CREDIT = 1L << 40;
 
     @RegisterExtension
     final ServerFixture server =
@@ -63,7 +63,7 @@ class ConsumeTest {
         publish(sent);
         publish(ProducedBatches.of("c"));
         ConsumeClient consumer = join("c1");
-        consumer.credit(MUCH, MUCH);
+        consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
 
         Assigned assigned = consumer.nextAssigned();
         assertThat(assigned.getTopic()).isEqualTo("t");
@@ -83,7 +83,7 @@ class ConsumeTest {
     @Test
     void newMessagesAreDeliveredAsTheyArePublished() throws Exception {
         ConsumeClient consumer = join("c1");
-        consumer.credit(MUCH, MUCH);
+        consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         consumer.nextAssigned();
         for (int i = 0; i < 20; i++) {
             publish(ProducedBatches.of("m" + i));
@@ -98,22 +98,22 @@ class ConsumeTest {
         }
         ConsumeClient consumer = join("c1");
         consumer.nextAssigned();
-        assertNothingComes(consumer);
+        assertNoBatchesArrive(consumer);
 
-        consumer.credit(3, MUCH);
+        consumer.credit(3, AMPLE_CREDIT);
         assertThat(consumer.nextPayloads(4)).containsExactly("a0", "b0", "a1", "b1");
-        assertNothingComes(consumer);
+        assertNoBatchesArrive(consumer);
 
         // Four messages were sent for a credit of three, so this grant of two leaves a credit of one.
-        consumer.credit(2, MUCH);
+        consumer.credit(2, AMPLE_CREDIT);
         assertThat(consumer.nextPayloads(2)).containsExactly("a2", "b2");
-        assertNothingComes(consumer);
+        assertNoBatchesArrive(consumer);
 
-        consumer.credit(MUCH, MUCH);
+        consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         assertThat(consumer.nextPayloads(4)).hasSize(4);
     }
 
-    private static void assertNothingComes(ConsumeClient consumer) {
+    private static void assertNoBatchesArrive(ConsumeClient consumer) {
         await().during(Duration.ofMillis(300))
                 .until(() -> consumer.pending().stream().noneMatch(ConsumeResponse::hasBatches));
     }
@@ -123,9 +123,9 @@ class ConsumeTest {
         publish(ProducedBatches.of("x".repeat(500_000)));
         publish(ProducedBatches.of("y"));
         ConsumeClient consumer = join("c1");
-        consumer.credit(MUCH, 1);
+        consumer.credit(AMPLE_CREDIT, 1);
         assertThat(consumer.nextPayloads(1).get(0)).hasSize(500_000);
-        assertNothingComes(consumer);
+        assertNoBatchesArrive(consumer);
         consumer.credit(0, 500_000 + 1000);
         assertThat(consumer.nextPayloads(1)).containsExactly("y");
     }
@@ -134,7 +134,7 @@ class ConsumeTest {
     void groupResumesFromCommittedOffset() throws Exception {
         publish(ProducedBatches.of("a", "b", "c"));
         ConsumeClient first = join("c1");
-        first.credit(MUCH, MUCH);
+        first.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         Assigned assigned = first.nextAssigned();
         first.nextPayloads(3);
         Committed committed = first.commit(assigned, 2);
@@ -144,7 +144,7 @@ class ConsumeTest {
         first.awaitEnd();
 
         ConsumeClient second = join("c2");
-        second.credit(MUCH, MUCH);
+        second.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         assertThat(second.nextAssigned().getOffset()).isEqualTo(2);
         Batches batches = second.nextBatches();
         assertThat(batches.getFromOffset()).isEqualTo(2);
@@ -155,7 +155,7 @@ class ConsumeTest {
     void revokedPartitionIsReassignedOnlyAfterRelease() throws Exception {
         server.createTopic("wide", 2);
         ConsumeClient first = ConsumeClient.join(server.calls(), "g", "c1", "wide");
-        first.credit(MUCH, MUCH);
+        first.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         Assigned one = first.nextAssigned();
         Assigned other = first.nextAssigned();
         publish("wide", 0, ProducedBatches.of("a"));
@@ -163,7 +163,7 @@ class ConsumeTest {
         assertThat(first.nextPayloads(2)).containsExactlyInAnyOrder("a", "b");
 
         ConsumeClient second = ConsumeClient.join(server.calls(), "g", "c2", "wide");
-        second.credit(MUCH, MUCH);
+        second.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         Revoked revoked = first.nextRevoked();
         Assigned moved = revoked.getPartition() == one.getPartition() ? one : other;
         await().during(Duration.ofMillis(300))
@@ -192,7 +192,7 @@ class ConsumeTest {
     void seekRedeliversInNewGenerationAndFencesStaleCommits() throws Exception {
         publish(ProducedBatches.of("a", "b"));
         ConsumeClient consumer = join("c1");
-        consumer.credit(MUCH, MUCH);
+        consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         Assigned before = consumer.nextAssigned();
         consumer.nextPayloads(2);
         assertThat(consumer.commit(before, 2).getCommittedOffset()).isEqualTo(2);
@@ -231,7 +231,7 @@ class ConsumeTest {
     void severalTopicsShareAStream() throws Exception {
         server.createTopic("u", 1);
         ConsumeClient consumer = ConsumeClient.join(server.calls(), "g", "c1", "t", "u");
-        consumer.credit(MUCH, MUCH);
+        consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         publish("t", 0, ProducedBatches.of("a"));
         assertThat(consumer.nextBatches().getTopic()).isEqualTo("t");
         publish("u", 0, ProducedBatches.of("b"));
@@ -243,7 +243,7 @@ class ConsumeTest {
         publish(ProducedBatches.of("a"));
         ConsumeClient reader = ConsumeClient.open(server.calls());
         reader.init(ConsumeInit.newBuilder().addTopics("t").build());
-        reader.credit(MUCH, MUCH);
+        reader.credit(AMPLE_CREDIT, AMPLE_CREDIT);
         Assigned assigned = reader.nextAssigned();
         assertThat(reader.nextPayloads(1)).containsExactly("a");
         assertThat(reader.commit(assigned, 1).getFailed().getReason()).isEqualTo(Reason.INVALID_FIELD.name());
@@ -284,7 +284,7 @@ class ConsumeTest {
         assertThatEnd(consumer.awaitFailure())
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names(field);
+                .hasFieldViolation(field);
     }
 
     @Test
@@ -298,7 +298,7 @@ class ConsumeTest {
             consumer.credit(credit.getMessages(), credit.getBytes());
             assertThatEnd(consumer.awaitFailure())
                     .hasCode(Code.INVALID_ARGUMENT)
-                    .names("credit");
+                    .hasFieldViolation("credit");
         }
     }
 
@@ -313,13 +313,13 @@ class ConsumeTest {
             ConsumeClient consumer = ConsumeClient.openWithoutReading(
                     MessageQueueServiceGrpc.newStub(server.newChannel(channel -> channel.flowControlWindow(64 << 10))));
             consumer.init(ConsumeInit.newBuilder().addTopics("t").build());
-            consumer.credit(MUCH, MUCH);
+            consumer.credit(AMPLE_CREDIT, AMPLE_CREDIT);
             stuck.add(consumer);
         }
-        ConsumeClient sound = ConsumeClient.open(server.calls());
-        sound.init(ConsumeInit.newBuilder().addTopics("t").build());
-        sound.credit(MUCH, MUCH);
-        assertThat(sound.nextPayloads(200)).hasSize(200).containsOnly(payload);
+        ConsumeClient healthy = ConsumeClient.open(server.calls());
+        healthy.init(ConsumeInit.newBuilder().addTopics("t").build());
+        healthy.credit(AMPLE_CREDIT, AMPLE_CREDIT);
+        assertThat(healthy.nextPayloads(200)).hasSize(200).containsOnly(payload);
         assertThat(stuck).allMatch(consumer -> consumer.pending().size() <= 1);
 
         stuck.get(0).call().request(Integer.MAX_VALUE);

@@ -33,35 +33,35 @@ class DeadPeerTest {
         server.publish("t", "m0");
         server.publish("t", "m1");
         try (FreezableProxy proxy = FreezableProxy.to(server.address());
-                Socket mute = new Socket(
+                Socket silentSocket = new Socket(
                         server.address().getAddress(), server.address().getPort())) {
             SubscribeClient dead = SubscribeClient.reading(
                     MessageQueueServiceGrpc.newStub(server.newChannel(proxy.address(), builder -> {})),
                     Requests.member("t", "g", "dead"));
             dead.await(2);
             var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
-            SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
+            SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
             await().until(() -> server.broker().status().subscriptions() == 2);
 
             proxy.freeze();
             long start = System.nanoTime();
-            await().atMost(KEEPALIVE_TIME.plus(KEEPALIVE_TIMEOUT).plus(SLACK)).until(() -> heir.count() > 0);
+            await().atMost(KEEPALIVE_TIME.plus(KEEPALIVE_TIMEOUT).plus(SLACK)).until(() -> successor.count() > 0);
 
-            assertThat(heir.texts()).containsExactly("m1");
+            assertThat(successor.texts()).containsExactly("m1");
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(KEEPALIVE_TIMEOUT);
-            assertThat(heir.end()).isEmpty();
+            assertThat(successor.end()).isEmpty();
             await().until(() -> server.broker().status().subscriptions() == 1);
-            assertIsClosedByTheServer(mute);
+            assertIsClosedByTheServer(silentSocket);
         }
     }
 
     /** The server also closes a connection that never sends anything. */
-    private static void assertIsClosedByTheServer(Socket mute) throws IOException {
-        mute.setSoTimeout((int) SLACK.toMillis());
+    private static void assertIsClosedByTheServer(Socket silentSocket) throws IOException {
+        silentSocket.setSoTimeout((int) SLACK.toMillis());
         byte[] buffer = new byte[1024];
-        int n = mute.getInputStream().read(buffer);
+        int n = silentSocket.getInputStream().read(buffer);
         while (n >= 0) {
-            n = mute.getInputStream().read(buffer);
+            n = silentSocket.getInputStream().read(buffer);
         }
     }
 

@@ -63,7 +63,7 @@ class DiskErrorsTest {
         assertThatCall(() -> full.publish("t", "x"))
                 .hasCode(Code.RESOURCE_EXHAUSTED)
                 .hasReason(Reason.DISK_FULL)
-                .saysWhenToRetry();
+                .hasRetryInfo();
         assertThatCode(() -> full.queue().commitOffset(Requests.commit("t", "g", 0, 0)))
                 .doesNotThrowAnyException();
         assertThat(full.subscribe(Requests.reader("t")).end()).isEmpty();

@@ -62,7 +62,7 @@ public final class FailedCallAssert extends AbstractAssert<FailedCallAssert, Sta
         return this;
     }
 
-    public FailedCallAssert names(String field) {
+    public FailedCallAssert hasFieldViolation(String field) {
         BadRequest request = detail(BadRequest.class)
                 .orElseThrow(() -> new AssertionError("no google.rpc.BadRequest in " + actual, actual));
         assertThat(request.getFieldViolationsList())
@@ -71,7 +71,7 @@ public final class FailedCallAssert extends AbstractAssert<FailedCallAssert, Sta
         return this;
     }
 
-    public FailedCallAssert saysWhenToRetry() {
+    public FailedCallAssert hasRetryInfo() {
         RetryInfo retry = detail(RetryInfo.class)
                 .orElseThrow(() -> new AssertionError("no google.rpc.RetryInfo in " + actual, actual));
         assertThat(retry.getRetryDelay().getSeconds() * 1000L
@@ -81,7 +81,7 @@ public final class FailedCallAssert extends AbstractAssert<FailedCallAssert, Sta
         return this;
     }
 
-    public FailedCallAssert doesNotAdviseToRetry() {
+    public FailedCallAssert hasNoRetryInfo() {
         assertThat(detail(RetryInfo.class)).isEmpty();
         return this;
     }

@@ -93,14 +93,14 @@ class FetchTest {
                 .hasMetadata("end", "0");
         assertThatCall(() -> server.queue().fetch(from(0).setBytesMax(-1).build()))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("bytes_max");
+                .hasFieldViolation("bytes_max");
         assertThatCall(() ->
                         server.queue().fetch(from(0).setBytesMax((1 << 20) + 1).build()))
-                .names("bytes_max");
+                .hasFieldViolation("bytes_max");
         assertThatCall(() -> server.queue()
                         .fetch(from(0).setWait(Duration.newBuilder().setSeconds(31))
                                 .build()))
-                .names("wait");
+                .hasFieldViolation("wait");
         assertThatCall(() -> server.queue().fetch(from(0).setPartition(1).build()))
                 .hasReason(Reason.PARTITION_NOT_FOUND);
         assertThatCall(() -> server.queue().fetch(from(0).setTopic("nope").build()))
@@ -132,6 +132,6 @@ class FetchTest {
                                 .setTopic("t")
                                 .setMessagesMax(1001)
                                 .build()))
-                .names("messages_max");
+                .hasFieldViolation("messages_max");
     }
 }

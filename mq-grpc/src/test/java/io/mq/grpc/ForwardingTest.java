@@ -59,7 +59,7 @@ class ForwardingTest {
     final ServerFixture leader = ServerFixture.with();
 
     @RegisterExtension
-    final ServerFixture front =
+    final ServerFixture follower =
             ServerFixture.with("mq.limits.subscriptions-max=1").ledBy(leadership);
 
     @BeforeEach
@@ -81,22 +81,22 @@ class ForwardingTest {
 
     @Test
     void unaryCallsAreForwardedToLeader() {
-        assertThat(front.publish("t", "hello").getOffset()).isZero();
-        assertThat(front.queue()
+        assertThat(follower.publish("t", "hello").getOffset()).isZero();
+        assertThat(follower.queue()
                         .publishBatch(PublishBatchRequest.newBuilder()
                                 .setTopic("t")
                                 .setBatch(ProducedBatches.of("a", "b"))
                                 .build())
                         .getBaseOffset())
                 .isEqualTo(1);
-        front.createTopic("u", 3);
+        follower.createTopic("u", 3);
 
         assertThat(leader.subscribe(Requests.reader("t")).awaitTexts(3)).containsExactly("hello", "a", "b");
-        assertThat(front.queue()
+        assertThat(follower.queue()
                         .listTopics(ListTopicsRequest.getDefaultInstance())
                         .getTopicsCount())
                 .isEqualTo(2);
-        assertThat(front.queue()
+        assertThat(follower.queue()
                         .fetch(FetchRequest.newBuilder()
                                 .setTopic("t")
                                 .setBytesMax(1000)
@@ -107,9 +107,9 @@ class ForwardingTest {
 
     @Test
     void forwardedCallsAreCounted() {
-        var unused = front.queue().publish(Requests.message("t", new byte[1000]).build());
+        var unused = follower.queue().publish(Requests.message("t", new byte[1000]).build());
 
-        ForwardingCounters metrics = front.broker().status().counters().forwarded();
+        ForwardingCounters metrics = follower.broker().status().counters().forwarded();
         assertThat(metrics.calls()).isEqualTo(1);
         assertThat(metrics.bytes()).isBetween(1000L, 1100L);
         assertThat(leader.broker().status().counters().forwarded().calls()).isZero();
@@ -120,37 +120,37 @@ class ForwardingTest {
         byte[] large = new byte[1 << 20];
         large[large.length - 1] = 1;
         PublishRequest request = Requests.message("t", large).build();
-        MessageQueueServiceBlockingStub queue = front.queue();
+        MessageQueueServiceBlockingStub queue = follower.queue();
 
         assertThat(queue.publish(request).getOffset()).isZero();
         assertThat(queue.withCompression("gzip").publish(request).getOffset()).isEqualTo(1);
 
-        assertThat(front.subscribe(Requests.reader("t")).await(2))
+        assertThat(follower.subscribe(Requests.reader("t")).await(2))
                 .allSatisfy(message -> assertThat(message.getPayload()).isEqualTo(ByteString.copyFrom(large)));
     }
 
     @Test
     void leaderErrorIsRelayedWithAllDetails() {
-        assertThatCall(() -> front.publish("nowhere", "x"))
+        assertThatCall(() -> follower.publish("nowhere", "x"))
                 .hasCode(Code.NOT_FOUND)
                 .hasReason(Reason.TOPIC_NOT_FOUND)
                 .hasMetadata("topic", "nowhere");
-        assertThatCall(() -> front.createTopic("?", 1))
+        assertThatCall(() -> follower.createTopic("?", 1))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("name");
-        assertThatEnd(front.subscribe(Requests.reader("nowhere")).awaitEnd()).hasReason(Reason.TOPIC_NOT_FOUND);
+                .hasFieldViolation("name");
+        assertThatEnd(follower.subscribe(Requests.reader("nowhere")).awaitEnd()).hasReason(Reason.TOPIC_NOT_FOUND);
     }
 
     @Test
     void rejectsOversizedRequest() {
-        assertThatCall(() -> front.queue()
+        assertThatCall(() -> follower.queue()
                         .publish(Requests.message("t", new byte[4 << 20]).build()))
                 .hasCode(Code.RESOURCE_EXHAUSTED);
     }
 
     @Test
     void streamOfManyFramesKeepsItsOrder() throws Exception {
-        PublishStreamClient frames = PublishStreamClient.open(front.calls());
+        PublishStreamClient frames = PublishStreamClient.open(follower.calls());
         frames.init("t", 0);
         for (int i = 0; i < MANY; i++) {
             await().until(frames.call()::isReady);
@@ -169,9 +169,9 @@ class ForwardingTest {
     @Test
     void cancellationEndsSubscriptionOnLeader() {
         leader.publish("t", "before");
-        SubscribeClient tail = front.subscribe(Requests.reader("t"));
+        SubscribeClient tail = follower.subscribe(Requests.reader("t"));
         tail.awaitTexts(1);
-        front.publish("t", "after");
+        follower.publish("t", "after");
         assertThat(tail.awaitTexts(2)).containsExactly("before", "after");
         awaitSubscriptions(1);
 
@@ -182,7 +182,7 @@ class ForwardingTest {
 
     @Test
     void clientDisconnectEndsSubscriptionOnLeader() {
-        ManagedChannel channel = front.newChannel();
+        ManagedChannel channel = follower.newChannel();
         SubscribeClient.reading(MessageQueueServiceGrpc.newStub(channel), Requests.reader("t"));
         awaitSubscriptions(1);
 
@@ -193,7 +193,7 @@ class ForwardingTest {
 
     @Test
     void leaderSeesOriginalClientAddress() {
-        front.subscribe(Requests.member("t", "g", "c"));
+        follower.subscribe(Requests.member("t", "g", "c"));
         awaitSubscriptions(1);
 
         String client = leader.queue()
@@ -211,7 +211,7 @@ class ForwardingTest {
         for (int i = 0; i < 5; i++) {
             leader.publish("t", "m" + i);
         }
-        ConsumeClient consumption = ConsumeClient.join(front.calls(), "g", "c", "t");
+        ConsumeClient consumption = ConsumeClient.join(follower.calls(), "g", "c", "t");
         var assigned = consumption.nextAssigned();
 
         consumption.credit(3, 1 << 20);
@@ -228,25 +228,25 @@ class ForwardingTest {
     @Test
     void stalledClientsAreFlowControlledAndDoNotBlockOthers() throws Exception {
         leader.fill("t", 100, 512 << 10);
-        List<SubscribeClient> deaf = new ArrayList<>();
-        List<ConsumeClient> deafConsumers = new ArrayList<>();
+        List<SubscribeClient> stalledSubscribers = new ArrayList<>();
+        List<ConsumeClient> stalledConsumers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            deaf.add(SubscribeClient.notReading(
-                    MessageQueueServiceGrpc.newStub(front.newChannel()), Requests.reader("t")));
+            stalledSubscribers.add(SubscribeClient.notReading(
+                    MessageQueueServiceGrpc.newStub(follower.newChannel()), Requests.reader("t")));
             ConsumeClient consumer =
-                    ConsumeClient.openWithoutReading(MessageQueueServiceGrpc.newStub(front.newChannel()));
+                    ConsumeClient.openWithoutReading(MessageQueueServiceGrpc.newStub(follower.newChannel()));
             consumer.init(fromEarliest());
             consumer.credit(1_000, 1L << 40);
-            deafConsumers.add(consumer);
+            stalledConsumers.add(consumer);
         }
         awaitNothingMoreIsDelivered();
 
         assertThat(delivered()).isLessThan(100);
-        assertThat(front.publish("t", "x").getOffset()).isEqualTo(100);
-        assertThat(front.subscribe(Requests.reader("t", Requests.LATEST)).end()).isEmpty();
+        assertThat(follower.publish("t", "x").getOffset()).isEqualTo(100);
+        assertThat(follower.subscribe(Requests.reader("t", Requests.LATEST)).end()).isEmpty();
 
-        deaf.forEach(SubscribeClient::cancel);
-        deafConsumers.forEach(ConsumeClient::cancel);
+        stalledSubscribers.forEach(SubscribeClient::cancel);
+        stalledConsumers.forEach(ConsumeClient::cancel);
         awaitSubscriptions(1);
     }
 
@@ -270,7 +270,7 @@ class ForwardingTest {
 
     @Test
     void slowLeaderDiskAppliesBackPressureToPublisher() throws Exception {
-        PublishStreamClient frames = PublishStreamClient.open(front.calls());
+        PublishStreamClient frames = PublishStreamClient.open(follower.calls());
         frames.init("t", 0);
         leader.disk().holdFsyncs();
         // This is far more data than all flow control windows along the path can hold.
@@ -292,7 +292,7 @@ class ForwardingTest {
     void deadlineAppliesToForwardedCall() {
         leader.disk().holdFsyncs();
 
-        assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(front.channel())
+        assertThatCall(() -> MessageQueueServiceGrpc.newBlockingStub(follower.channel())
                         .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
                         .publish(Requests.message("t", "late").build()))
                 .hasCode(Code.DEADLINE_EXCEEDED);
@@ -302,13 +302,13 @@ class ForwardingTest {
     void forwardedCallIsNotForwardedAgain() {
         Metadata headers = new Metadata();
         headers.put(Forwarding.FORWARDED_BY, "n7");
-        assertThatCall(() -> front.queue()
+        assertThatCall(() -> follower.queue()
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .publish(Requests.message("t", "x").build()))
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
                 .hasText("'n7'")
-                .saysWhenToRetry();
+                .hasRetryInfo();
     }
 
     @Test
@@ -317,14 +317,14 @@ class ForwardingTest {
         ServerFixture other = ServerFixture.with().ledBy(mistaken);
         other.beforeEach(null);
         try {
-            mistaken.leads("front", front.address());
+            mistaken.leads("front", follower.address());
             leadership.leads("other", other.address());
 
-            assertThatCall(() -> front.publish("t", "x"))
+            assertThatCall(() -> follower.publish("t", "x"))
                     .hasCode(Code.UNAVAILABLE)
                     .hasReason(Reason.NOT_LEADER)
-                    .hasText(front.broker().status().nodeId())
-                    .saysWhenToRetry();
+                    .hasText(follower.broker().status().nodeId())
+                    .hasRetryInfo();
             assertThatEnd(other.subscribe(Requests.reader("t")).awaitEnd()).hasReason(Reason.NOT_LEADER);
         } finally {
             other.afterEach(null);
@@ -334,11 +334,11 @@ class ForwardingTest {
     @Test
     void errorNamesUnreachableLeader() {
         leadership.leads("n1", InetSocketAddress.createUnresolved("127.0.0.1", 1));
-        assertThatCall(() -> front.publish("t", "x"))
+        assertThatCall(() -> follower.publish("t", "x"))
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
                 .hasText("'n1'", "127.0.0.1:1")
-                .saysWhenToRetry();
+                .hasRetryInfo();
     }
 
     @Test
@@ -346,9 +346,9 @@ class ForwardingTest {
         FreezableProxy proxy = FreezableProxy.to(leader.address());
         try (proxy) {
             leadership.leads("n1", proxy.address());
-            front.publish("t", "connected");
+            follower.publish("t", "connected");
             leader.disk().holdFsyncs();
-            var call = front.futures().publish(Requests.message("t", "x").build());
+            var call = follower.futures().publish(Requests.message("t", "x").build());
             await().until(leader.disk()::isHanging);
             proxy.close();
 
@@ -364,27 +364,27 @@ class ForwardingTest {
         FreezableProxy proxy = FreezableProxy.to(leader.address());
         try (proxy) {
             leadership.leads("n1", proxy.address());
-            front.publish("t", "connected");
+            follower.publish("t", "connected");
             proxy.freeze();
             var call =
-                    front.futures().peek(PeekRequest.newBuilder().setTopic("t").build());
-            await().until(() -> front.broker().status().counters().forwarded().calls() >= 2);
+                    follower.futures().peek(PeekRequest.newBuilder().setTopic("t").build());
+            await().until(() -> follower.broker().status().counters().forwarded().calls() >= 2);
             proxy.close();
 
             assertThatCall(call::get)
                     .hasReason(Reason.NOT_LEADER)
                     .hasText("'n1'", "outcome of the call is unknown")
-                    .saysWhenToRetry();
+                    .hasRetryInfo();
         }
     }
 
     @Test
     void nodeLocalCallsAreNotForwarded() {
-        assertThat(AdminServiceGrpc.newBlockingStub(front.channel())
+        assertThat(AdminServiceGrpc.newBlockingStub(follower.channel())
                         .ping(PingRequest.getDefaultInstance())
                         .getNodeId())
-                .isEqualTo(front.broker().status().nodeId());
-        assertThat(HealthGrpc.newBlockingStub(front.channel())
+                .isEqualTo(follower.broker().status().nodeId());
+        assertThat(HealthGrpc.newBlockingStub(follower.channel())
                         .check(HealthCheckRequest.getDefaultInstance())
                         .getStatus())
                 .isEqualTo(ServingStatus.SERVING);
@@ -392,14 +392,14 @@ class ForwardingTest {
 
     @Test
     void streamsEndWhenForwardingNodeShutsDown() throws Exception {
-        SubscribeClient tail = front.subscribe(Requests.reader("t"));
-        PublishStreamClient frames = PublishStreamClient.open(front.calls());
+        SubscribeClient tail = follower.subscribe(Requests.reader("t"));
+        PublishStreamClient frames = PublishStreamClient.open(follower.calls());
         frames.init("t", 0);
-        ConsumeClient consumption = ConsumeClient.open(front.calls());
+        ConsumeClient consumption = ConsumeClient.open(follower.calls());
         consumption.init(fromEarliest());
         awaitSubscriptions(2);
 
-        front.server().close();
+        follower.server().close();
 
         assertThatEnd(tail.awaitEnd()).hasCode(Code.UNAVAILABLE).hasReason(Reason.SHUTTING_DOWN);
         assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.SHUTTING_DOWN);
@@ -411,7 +411,7 @@ class ForwardingTest {
     void shutdownOfForwardingNodeDoesNotReleaseLeases() throws Exception {
         leader.publish("t", "job");
         BidiStreamClient<ConsumeRequest, ConsumeResponse> work = new BidiStreamClient<>(true) {};
-        front.calls().consume(work);
+        follower.calls().consume(work);
         work.send(ConsumeRequest.newBuilder()
                 .setInit(fromEarliest().toBuilder()
                         .setConsumerGroup("g")
@@ -420,7 +420,7 @@ class ForwardingTest {
                 .build());
         await().until(() -> work.next().hasLeased());
 
-        front.server().close();
+        follower.server().close();
 
         assertThatEnd(work.awaitFailure()).hasReason(Reason.SHUTTING_DOWN);
         ReceiveRequest other = ReceiveRequest.newBuilder()

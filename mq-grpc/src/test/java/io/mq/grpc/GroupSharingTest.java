@@ -142,12 +142,12 @@ class GroupSharingTest {
                 SubscribeClient.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
         lost.await(2);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
-        SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
+        SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
         awaitOwners("g", Map.of("lost", List.of(0), "heir", List.of()));
 
         connection.shutdownNow();
 
-        assertThat(heir.awaitTexts(1)).containsExactly("m1");
+        assertThat(successor.awaitTexts(1)).containsExactly("m1");
     }
 
     @Test

@@ -98,10 +98,10 @@ class JoinTest {
 
     @Test
     void invalidShardReadIsRejectedWithSpecificError() throws Exception {
-        assertThatEnd(shardStream(1, at(0)).awaitFailure()).names("shard");
-        assertThatEnd(shardStream(-1, at(0)).awaitFailure()).names("shard");
-        assertThatEnd(shardStream(0, at(-1)).awaitFailure()).names("read.offset");
-        assertThatEnd(shardStream(0, at(0).setTopic("other")).awaitFailure()).names("topic");
+        assertThatEnd(shardStream(1, at(0)).awaitFailure()).hasFieldViolation("shard");
+        assertThatEnd(shardStream(-1, at(0)).awaitFailure()).hasFieldViolation("shard");
+        assertThatEnd(shardStream(0, at(-1)).awaitFailure()).hasFieldViolation("read.offset");
+        assertThatEnd(shardStream(0, at(0).setTopic("other")).awaitFailure()).hasFieldViolation("topic");
         assertThatEnd(shardStream(0, at(0).setPartition(-1)).awaitFailure()).hasReason(Reason.PARTITION_NOT_FOUND);
     }
 

@@ -52,12 +52,12 @@ class LeaderChangeTest {
     private Future<PublishResponse> beginPublish() {
         Future<PublishResponse> call =
                 node.futures().publish(Requests.message("t", "patient").build());
-        awaitTaken();
+        awaitRequestsReceived();
         return call;
     }
 
     /** Waits until the node has received all earlier requests on the connection, by sending a ping after them. */
-    private void awaitTaken() {
+    private void awaitRequestsReceived() {
         var unused = AdminServiceGrpc.newBlockingStub(node.channel()).ping(PingRequest.getDefaultInstance());
     }
 
@@ -85,7 +85,7 @@ class LeaderChangeTest {
         var call = beginPublish();
         SubscribeClient tail = node.subscribe(Requests.member("t", "g", "c"));
         PublishStreamClient frames = PublishStreamClient.open(node.calls());
-        awaitTaken();
+        awaitRequestsReceived();
 
         leadership.thisNodeLeads();
 
@@ -116,7 +116,7 @@ class LeaderChangeTest {
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
                 .hasText("there is currently no leader")
-                .saysWhenToRetry();
+                .hasRetryInfo();
         assertThatEnd(tail.awaitEnd()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
     }
 
@@ -132,7 +132,7 @@ class LeaderChangeTest {
     void cancelledWaitingCallIsNotForwarded() throws Exception {
         var call = beginPublish();
         call.cancel(true);
-        awaitTaken();
+        awaitRequestsReceived();
 
         otherLeads();
 
@@ -154,7 +154,7 @@ class LeaderChangeTest {
         assertThatEnd(tail.awaitEnd())
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
-                .saysWhenToRetry();
+                .hasRetryInfo();
         assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
         assertThat(frames.nextResult().hasWritten()).isTrue();
         assertThatEnd(consumption.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
@@ -172,7 +172,7 @@ class LeaderChangeTest {
             proxy.freeze();
             var call = node.futures().publish(Requests.message("t", "x").build());
             frames.send(0, ProducedBatches.of("y"));
-            awaitTaken();
+            awaitRequestsReceived();
 
             leadership.nobodyLeads();
 
@@ -198,7 +198,7 @@ class LeaderChangeTest {
         assertThatEnd(tail.awaitEnd())
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.NOT_LEADER)
-                .saysWhenToRetry();
+                .hasRetryInfo();
         assertThatEnd(consumption.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
         assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasReason(Reason.NOT_LEADER);
         awaitSubscriptions(node, 0);
@@ -216,7 +216,7 @@ class LeaderChangeTest {
     void rejectsConsumeInitAfterLeadershipLoss() throws Exception {
         leadership.thisNodeLeads();
         ConsumeClient silent = ConsumeClient.open(node.calls());
-        awaitTaken();
+        awaitRequestsReceived();
         otherLeads();
 
         silent.send(ConsumeRequest.newBuilder()

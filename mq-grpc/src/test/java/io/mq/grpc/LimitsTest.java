@@ -108,7 +108,7 @@ class LimitsTest {
         assertThatCall(() -> publish(Requests.message("t", "x").putHeaders("n", "v".repeat(100))))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.HEADERS_TOO_LARGE)
-                .names("headers");
+                .hasFieldViolation("headers");
     }
 
     @Test
@@ -124,7 +124,7 @@ class LimitsTest {
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.HEADERS_TOO_LARGE)
                 .hasMetadata("max", "3")
-                .names("headers")
+                .hasFieldViolation("headers")
                 .hasText("mq.limits.headers-max");
     }
 
@@ -137,7 +137,7 @@ class LimitsTest {
         assertThatCall(() -> publish(Requests.message("t", "x").setKey(ByteString.copyFrom(new byte[11]))))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.MESSAGE_TOO_LARGE)
-                .names("key");
+                .hasFieldViolation("key");
     }
 
     @Test
@@ -153,11 +153,11 @@ class LimitsTest {
                 .hasText("1 to 20 characters");
         assertThatCall(() -> server.queue().commitOffset(Requests.commit(longest, "n".repeat(21), 0, 0)))
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_group");
+                .hasFieldViolation("consumer_group");
         assertThatEnd(server.subscribe(Requests.member(longest, "g", "n".repeat(21)))
                         .awaitEnd())
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_id");
+                .hasFieldViolation("consumer_id");
     }
 
     @Test
@@ -237,7 +237,7 @@ class LimitsTest {
                 .hasCode(Code.RESOURCE_EXHAUSTED)
                 .hasReason(Reason.LIMIT_REACHED)
                 .hasMetadata("limit", "mq.limits.groups-max")
-                .saysWhenToRetry();
+                .hasRetryInfo();
 
         first.cancel();
         awaitSubscriptions(1);
@@ -257,7 +257,7 @@ class LimitsTest {
                 .hasCode(Code.RESOURCE_EXHAUSTED)
                 .hasReason(Reason.LIMIT_REACHED)
                 .hasMetadata("limit", "mq.limits.group-members-max")
-                .saysWhenToRetry();
+                .hasRetryInfo();
         assertThat(second.end()).isEmpty();
     }
 
@@ -290,7 +290,7 @@ class LimitsTest {
                 .hasReason(Reason.LIMIT_REACHED)
                 .hasMetadata("limit", "mq.limits.subscriptions-max")
                 .hasMetadata("max", "5")
-                .saysWhenToRetry();
+                .hasRetryInfo();
 
         five.get(0).cancel();
         awaitSubscriptions(4);
@@ -322,7 +322,7 @@ class LimitsTest {
                 .allSatisfy(call -> assertThatCall(() -> get(call))
                         .hasCode(Code.RESOURCE_EXHAUSTED)
                         .hasReason(Reason.BROKER_BUSY)
-                        .saysWhenToRetry());
+                        .hasRetryInfo());
 
         server.disk().releaseFsyncs();
 

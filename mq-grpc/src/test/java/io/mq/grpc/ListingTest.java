@@ -126,11 +126,11 @@ class ListingTest {
         assertThatCall(() -> topics("", "", -1))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("page_size");
+                .hasFieldViolation("page_size");
         assertThatCall(() -> groups("", "", -1))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("page_size");
+                .hasFieldViolation("page_size");
     }
 
     @Test

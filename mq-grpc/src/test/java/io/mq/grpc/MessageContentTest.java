@@ -47,7 +47,7 @@ class MessageContentTest {
         return PublishRequest.newBuilder().setTopic("t");
     }
 
-    private void assertComesBackAsItWas(PublishRequest request) {
+    private void assertRoundTrips(PublishRequest request) {
         var unused = server.queue().publish(request);
         Message received = server.subscribe(Requests.reader("t")).await(1).get(0);
 
@@ -65,7 +65,7 @@ class MessageContentTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 64 << 10, MESSAGE_BYTES_MAX})
     void payloadIsDeliveredUnchanged(int size) {
-        assertComesBackAsItWas(request().setPayload(bytes(size)).build());
+        assertRoundTrips(request().setPayload(bytes(size)).build());
     }
 
     @Test
@@ -78,9 +78,9 @@ class MessageContentTest {
                 .hasReason(Reason.MESSAGE_TOO_LARGE)
                 .hasMetadata("bytes", Integer.toString(MESSAGE_BYTES_MAX + 1))
                 .hasMetadata("max", Integer.toString(MESSAGE_BYTES_MAX))
-                .names("payload")
+                .hasFieldViolation("payload")
                 .hasText("mq.limits.message-bytes-max")
-                .doesNotAdviseToRetry();
+                .hasNoRetryInfo();
         assertNothingIsStored();
     }
 
@@ -95,7 +95,7 @@ class MessageContentTest {
         assertThatCall(() ->
                         server.queue().publish(full.clone().setKey(bytes(101)).build()))
                 .hasReason(Reason.MESSAGE_TOO_LARGE);
-        assertComesBackAsItWas(full.build());
+        assertRoundTrips(full.build());
     }
 
     @Test
@@ -111,12 +111,12 @@ class MessageContentTest {
 
     @Test
     void emptyMessageIsDeliveredUnchanged() {
-        assertComesBackAsItWas(request().build());
+        assertRoundTrips(request().build());
     }
 
     @Test
     void unicodeHeadersAreDeliveredUnchanged() {
-        assertComesBackAsItWas(request()
+        assertRoundTrips(request()
                 .putHeaders("größe", "übermäßig")
                 .putHeaders("鍵", "値")
                 .putHeaders("😀", "👩‍👩‍👧‍👦")
@@ -128,7 +128,7 @@ class MessageContentTest {
 
     @Test
     void acceptsHeadersAtSizeLimit() {
-        assertComesBackAsItWas(
+        assertRoundTrips(
                 request().putHeaders("name", "v".repeat(HEADER_BYTES_MAX - 4)).build());
     }
 
@@ -141,7 +141,7 @@ class MessageContentTest {
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.HEADERS_TOO_LARGE)
                 .hasMetadata("max", Integer.toString(HEADER_BYTES_MAX))
-                .names("headers")
+                .hasFieldViolation("headers")
                 .hasText("mq.limits.header-bytes-max");
         assertNothingIsStored();
     }
@@ -159,7 +159,7 @@ class MessageContentTest {
 
     @Test
     void emptyKeyDiffersFromNoKey() {
-        assertComesBackAsItWas(request().setKey(ByteString.EMPTY).build());
+        assertRoundTrips(request().setKey(ByteString.EMPTY).build());
         Map<Boolean, String> withoutKey = Map.of(false, "no key");
         var unused = server.queue()
                 .publish(Requests.message("t", withoutKey.get(false)).build());
@@ -171,7 +171,7 @@ class MessageContentTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 255, KEY_BYTES_MAX})
     void binaryKeyIsDeliveredUnchanged(int size) {
-        assertComesBackAsItWas(
+        assertRoundTrips(
                 request().setKey(bytes(size)).setPayload(bytes(10)).build());
     }
 
@@ -181,7 +181,7 @@ class MessageContentTest {
                         .publish(request().setKey(bytes(KEY_BYTES_MAX + 1)).build()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.MESSAGE_TOO_LARGE)
-                .names("key")
+                .hasFieldViolation("key")
                 .hasText("mq.limits.key-bytes-max");
         assertNothingIsStored();
     }

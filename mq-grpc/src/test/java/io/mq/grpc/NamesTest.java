@@ -54,20 +54,20 @@ class NamesTest {
         assertThatCall(() -> server.createTopic(name, 1))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
-                .names("name")
+                .hasFieldViolation("name")
                 .hasText("A-Z a-z 0-9 . _ -", "1 to 249");
         assertThatCall(() -> server.queue().describeTopic(Requests.describeTopic(name)))
                 .hasReason(Reason.INVALID_NAME)
-                .names("name");
+                .hasFieldViolation("name");
         assertThatCall(() -> server.queue()
                         .alterTopic(AlterTopicRequest.newBuilder().setName(name).build()))
                 .hasReason(Reason.INVALID_NAME)
-                .names("name");
+                .hasFieldViolation("name");
         assertThatCall(() -> server.queue()
                         .deleteTopic(
                                 DeleteTopicRequest.newBuilder().setName(name).build()))
                 .hasReason(Reason.INVALID_NAME)
-                .names("name");
+                .hasFieldViolation("name");
     }
 
     @ParameterizedTest
@@ -76,14 +76,14 @@ class NamesTest {
         assertThatCall(() -> server.publish(name, "x"))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
-                .names("topic")
+                .hasFieldViolation("topic")
                 .hasText("A-Z a-z 0-9 . _ -", "1 to 249");
         assertThatEnd(server.subscribe(Requests.reader(name)).awaitEnd())
                 .hasReason(Reason.INVALID_NAME)
-                .names("topic");
+                .hasFieldViolation("topic");
         assertThatCall(() -> server.queue().commitOffset(Requests.commit(name, "g", 0, 0)))
                 .hasReason(Reason.INVALID_NAME)
-                .names("topic");
+                .hasFieldViolation("topic");
     }
 
     @ParameterizedTest
@@ -94,28 +94,28 @@ class NamesTest {
         assertThatCall(() -> server.queue().commitOffset(Requests.commit("t", name, 0, 0)))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_group")
+                .hasFieldViolation("consumer_group")
                 .hasText("A-Z a-z 0-9 . _ -");
         assertThatCall(() -> server.queue().describeConsumerGroup(Requests.describeGroup(name)))
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_group");
+                .hasFieldViolation("consumer_group");
         assertThatCall(() -> server.queue()
                         .fetchOffsets(FetchOffsetsRequest.newBuilder()
                                 .setTopic("t")
                                 .setConsumerGroup(name)
                                 .build()))
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_group");
+                .hasFieldViolation("consumer_group");
         assertThatCall(() -> server.queue()
                         .deleteConsumerGroup(DeleteConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup(name)
                                 .build()))
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_group");
+                .hasFieldViolation("consumer_group");
         if (!name.isEmpty()) {
             assertThatEnd(server.subscribe(Requests.member("t", name, "c")).awaitEnd())
                     .hasReason(Reason.INVALID_NAME)
-                    .names("consumer_group");
+                    .hasFieldViolation("consumer_group");
         }
     }
 
@@ -130,7 +130,7 @@ class NamesTest {
         assertThatEnd(server.subscribe(Requests.member("t", "g", name)).awaitEnd())
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_NAME)
-                .names("consumer_id");
+                .hasFieldViolation("consumer_id");
     }
 
     @Test

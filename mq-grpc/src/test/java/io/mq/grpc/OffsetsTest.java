@@ -93,7 +93,7 @@ class OffsetsTest {
                 .hasReason(Reason.OFFSET_OUT_OF_RANGE)
                 .hasMetadata("start", "0")
                 .hasMetadata("end", "3")
-                .doesNotAdviseToRetry();
+                .hasNoRetryInfo();
     }
 
     @Test

@@ -99,7 +99,7 @@ class PingStreamTest {
         assertThatEnd(echo.end)
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.SHUTTING_DOWN)
-                .saysWhenToRetry();
+                .hasRetryInfo();
     }
 
     private static List<Integer> numbersTo(int end) {

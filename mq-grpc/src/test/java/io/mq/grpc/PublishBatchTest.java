@@ -97,7 +97,7 @@ class PublishBatchTest {
         assertThatCall(() -> publish(ProducedBatches.notCompressed()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_BATCH)
-                .names("batch");
+                .hasFieldViolation("batch");
         assertThat(publish(ProducedBatches.compressed("a", "b")).getBaseOffset())
                 .isZero();
         validateCompressed("t", false);
@@ -143,7 +143,7 @@ class PublishBatchTest {
         assertThatCall(() -> publish(RecordBatch.getDefaultInstance()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_BATCH)
-                .names("batch");
+                .hasFieldViolation("batch");
         assertThatCall(() -> server.queue()
                         .publishBatch(
                                 PublishBatchRequest.newBuilder().setTopic("t").build()))
@@ -164,7 +164,7 @@ class PublishBatchTest {
                                 .setBatch(ProducedBatches.idempotent(99, 1, 0, "a"))
                                 .build()))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("partition");
+                .hasFieldViolation("partition");
         assertThat(publish(ProducedBatches.of("a")).getBaseOffset()).isZero();
     }
 

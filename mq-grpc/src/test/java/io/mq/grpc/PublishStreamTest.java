@@ -222,8 +222,8 @@ class PublishStreamTest {
     void validationRejectsCorruptCompressedFrameWithoutEndingStream() throws Exception {
         PublishStreamClient frames = open();
         int epoch = frames.init("t", PRODUCER).getProducerEpoch();
-        RecordBatch damaged = numbered(ProducedBatches.notCompressed(), epoch, 0);
-        RecordBatch good = numbered(ProducedBatches.compressed("a", "b"), epoch, 0);
+        RecordBatch damaged = withSequence(ProducedBatches.notCompressed(), epoch, 0);
+        RecordBatch good = withSequence(ProducedBatches.compressed("a", "b"), epoch, 0);
         // The stream is already open. The new setting applies from the next frame.
         var unused = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
@@ -242,7 +242,7 @@ class PublishStreamTest {
         assertThat(stored(0, 2)).containsExactly("a", "b");
     }
 
-    private static RecordBatch numbered(RecordBatch batch, int epoch, int sequence) {
+    private static RecordBatch withSequence(RecordBatch batch, int epoch, int sequence) {
         return batch.toBuilder()
                 .setProducerId(PRODUCER)
                 .setProducerEpoch(epoch)
@@ -265,7 +265,7 @@ class PublishStreamTest {
         assertThat(result.getFailed().getReason()).isEqualTo(Reason.INVALID_FIELD.name());
     }
 
-    private PublishStreamClient following(long producerId, int epoch) {
+    private PublishStreamClient openAfterEpoch(long producerId, int epoch) {
         PublishStreamClient frames = open();
         frames.send(PublishStreamRequest.newBuilder()
                 .setInit(PublishStreamInit.newBuilder()
@@ -278,13 +278,13 @@ class PublishStreamTest {
 
     @Test
     void afterEpochMustMatchCurrentProducerEpoch() throws Exception {
-        assertThat(following(PRODUCER, 0).next().getReady().getProducerEpoch()).isEqualTo(1);
-        assertThatEnd(following(PRODUCER, 0).awaitFailure())
+        assertThat(openAfterEpoch(PRODUCER, 0).next().getReady().getProducerEpoch()).isEqualTo(1);
+        assertThatEnd(openAfterEpoch(PRODUCER, 0).awaitFailure())
                 .hasCode(Code.ABORTED)
                 .hasReason(Reason.PRODUCER_FENCED)
                 .hasMetadata("epoch", "1");
-        assertThat(following(PRODUCER, 1).next().getReady().getProducerEpoch()).isEqualTo(2);
-        for (PublishStreamClient nonsense : List.of(following(PRODUCER, -1), following(0, 1))) {
+        assertThat(openAfterEpoch(PRODUCER, 1).next().getReady().getProducerEpoch()).isEqualTo(2);
+        for (PublishStreamClient nonsense : List.of(openAfterEpoch(PRODUCER, -1), openAfterEpoch(0, 1))) {
             assertThatEnd(nonsense.awaitFailure())
                     .hasCode(Code.INVALID_ARGUMENT)
                     .hasReason(Reason.INVALID_FIELD)
@@ -429,6 +429,6 @@ class PublishStreamTest {
         assertThatEnd(frames.awaitFailure())
                 .hasCode(Code.UNAVAILABLE)
                 .hasReason(Reason.SHUTTING_DOWN)
-                .saysWhenToRetry();
+                .hasRetryInfo();
     }
 }

@@ -187,7 +187,7 @@ class PublishTest {
                                 .build()))
                 .hasCode(Code.FAILED_PRECONDITION)
                 .hasReason(Reason.DURABILITY_NOT_AVAILABLE)
-                .doesNotAdviseToRetry();
+                .hasNoRetryInfo();
         assertThat(server.publish("t", "y").getOffset()).isZero();
     }
 
@@ -201,7 +201,7 @@ class PublishTest {
                                 .build()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("durability");
+                .hasFieldViolation("durability");
     }
 
     @Test

@@ -96,7 +96,7 @@ class QueueStreamTest {
                 .setWait(Times.toProto(Duration.ofSeconds(20)));
     }
 
-    private QueueFigures figures() {
+    private QueueFigures statistics() {
         return server.queue().describeConsumerGroup(Requests.describeGroup("g")).getQueues(0);
     }
 
@@ -118,7 +118,7 @@ class QueueStreamTest {
                                 .build())
                         .getText())
                 .contains("no credit"));
-        assertThat(figures().getLeased()).isEqualTo(2);
+        assertThat(statistics().getLeased()).isEqualTo(2);
     }
 
     @Test
@@ -180,7 +180,7 @@ class QueueStreamTest {
         server.fill("t", 200, 100_000);
 
         assertThat(server.queue().receive(receive().build()).getMessagesCount()).isOne();
-        assertThat(figures().getLeased()).isLessThan(100);
+        assertThat(statistics().getLeased()).isLessThan(100);
     }
 
     @Test
@@ -255,19 +255,19 @@ class QueueStreamTest {
                 .addAllSettlements(Collections.nCopies(1001, Settlement.getDefaultInstance()))
                 .build();
 
-        assertThatCall(() -> server.queue().settle(request)).names("settlements");
+        assertThatCall(() -> server.queue().settle(request)).hasFieldViolation("settlements");
     }
 
     @Test
     void invalidRequestsReportFieldAndCreateNoGroup() throws Exception {
         assertThatCall(() ->
                         server.queue().receive(receive().setMessagesMax(1001).build()))
-                .names("messages_max");
+                .hasFieldViolation("messages_max");
         assertThatCall(() -> server.queue()
                         .receive(receive()
                                 .setLease(Times.toProto(Duration.ofDays(1)))
                                 .build()))
-                .names("lease");
+                .hasFieldViolation("lease");
         assertThatCall(() -> server.queue().receive(receive().setTopic("none").build()))
                 .hasReason(Reason.TOPIC_NOT_FOUND);
         assertThatCall(() -> server.queue()
@@ -275,9 +275,9 @@ class QueueStreamTest {
                                 .setConsumerGroup("g")
                                 .setSettings(GroupSettings.newBuilder().setFilter("a = "))
                                 .build()))
-                .names("filter");
-        assertThatEnd(open(init(-1), true).awaitFailure()).names("prefetch");
-        assertThatEnd(open(init(1).addTopics("u"), true).awaitFailure()).names("topics");
+                .hasFieldViolation("filter");
+        assertThatEnd(open(init(-1), true).awaitFailure()).hasFieldViolation("prefetch");
+        assertThatEnd(open(init(1).addTopics("u"), true).awaitFailure()).hasFieldViolation("topics");
 
         assertThat(server.broker().groups().names()).isEmpty();
     }

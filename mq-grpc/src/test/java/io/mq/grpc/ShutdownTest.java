@@ -84,7 +84,7 @@ class ShutdownTest {
             assertThatEnd(tail.awaitEnd())
                     .hasCode(Code.UNAVAILABLE)
                     .hasReason(Reason.SHUTTING_DOWN)
-                    .saysWhenToRetry();
+                    .hasRetryInfo();
         }
     }
 
@@ -97,7 +97,7 @@ class ShutdownTest {
             assertThatEnd(server.subscribe(request).awaitEnd())
                     .hasCode(Code.UNAVAILABLE)
                     .hasReason(Reason.SHUTTING_DOWN)
-                    .saysWhenToRetry();
+                    .hasRetryInfo();
         }
         assertThat(server.publish("t", "everything else goes on").getOffset()).isZero();
     }
@@ -250,7 +250,7 @@ class ShutdownTest {
                 .forEach(end -> assertThatEnd(end)
                         .hasCode(Code.UNAVAILABLE)
                         .hasReason(Reason.SHUTTING_DOWN)
-                        .saysWhenToRetry());
+                        .hasRetryInfo());
         assertThat(poll.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS).getBatchesCount())
                 .isZero();
     }

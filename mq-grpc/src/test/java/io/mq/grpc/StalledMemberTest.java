@@ -36,9 +36,9 @@ class StalledMemberTest {
                 MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
         await().until(() -> server.broker().status().subscriptions() == 1);
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 5));
-        SubscribeClient heir = server.subscribe(Requests.member("t", "g", "heir"));
+        SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
 
-        assertThat(heir.await(55).get(0).getOffset()).isEqualTo(5);
+        assertThat(successor.await(55).get(0).getOffset()).isEqualTo(5);
         stalled.take(1000);
 
         assertThatEnd(stalled.awaitEnd())

@@ -184,7 +184,7 @@ class SubscribeTest {
         assertThatEnd(server.subscribe(Requests.reader("t", noTime)).awaitEnd())
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("start.time");
+                .hasFieldViolation("start.time");
     }
 
     @Test
@@ -266,7 +266,7 @@ class SubscribeTest {
                         .awaitEnd())
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("partition");
+                .hasFieldViolation("partition");
     }
 
     @Test

@@ -164,7 +164,7 @@ class TopicsTest {
                     .hasCode(Code.NOT_FOUND)
                     .hasReason(Reason.TOPIC_NOT_FOUND)
                     .hasMetadata("topic", "missing")
-                    .doesNotAdviseToRetry();
+                    .hasNoRetryInfo();
         }
         assertThatEnd(server.subscribe(Requests.reader("missing")).awaitEnd())
                 .hasCode(Code.NOT_FOUND)
@@ -227,7 +227,7 @@ class TopicsTest {
                         server.queue().alterTopic(alter("t").setPartitions(2).build()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("partitions");
+                .hasFieldViolation("partitions");
         assertThat(describe("t").getPartitionsCount()).isEqualTo(3);
     }
 
@@ -236,25 +236,25 @@ class TopicsTest {
         assertThatCall(() -> server.queue().createTopic(Requests.topic("t", -1).build()))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_FIELD)
-                .names("partitions");
+                .hasFieldViolation("partitions");
     }
 
     @Test
     void outOfRangeSettingsAreRejectedWithFieldName() {
         assertThatCall(() -> create(TopicConfig.newBuilder().setRetentionBytes(-1)))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("config.retention_bytes");
+                .hasFieldViolation("config.retention_bytes");
         assertThatCall(() -> create(TopicConfig.newBuilder().setMessageBytesMax(0)))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("config.message_bytes_max");
+                .hasFieldViolation("config.message_bytes_max");
         assertThatCall(() -> create(TopicConfig.newBuilder()
                         .setRetention(Duration.newBuilder().setSeconds(-1))))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("config.retention");
+                .hasFieldViolation("config.retention");
         assertThatCall(() -> create(TopicConfig.newBuilder()
                         .setRetention(Duration.newBuilder().setSeconds(1).setNanos(1_000_000_000))))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("config.retention");
+                .hasFieldViolation("config.retention");
     }
 
     private void create(TopicConfig.Builder config) {

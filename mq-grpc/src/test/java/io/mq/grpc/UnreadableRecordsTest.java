@@ -43,7 +43,7 @@ class UnreadableRecordsTest {
 
     private static final ByteString BAD_NAME = withHeader(latin1("größe"), latin1("12"));
 
-    private static final ByteString NO_RECORD = ByteString.copyFromUtf8("this is no mq.Record");
+    private static final ByteString MALFORMED_RECORD = ByteString.copyFromUtf8("this is no mq.Record");
 
     /**
      * A valid record with unknown fields. Parsing it directly as an mq.Message would fail, because field 8 is the
@@ -114,7 +114,7 @@ class UnreadableRecordsTest {
         assertThatCall(() -> publish(batch(GOOD, GOOD, BAD_VALUE)))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_BATCH)
-                .names("batch")
+                .hasFieldViolation("batch")
                 .hasText("record 2", "value of header 'colour'", "UTF-8");
         assertThatCall(() -> publish(batch(GOOD, BAD_NAME)))
                 .hasCode(Code.INVALID_ARGUMENT)
@@ -124,7 +124,7 @@ class UnreadableRecordsTest {
 
     @Test
     void rejectsMalformedRecord() {
-        assertThatCall(() -> publish(batch(GOOD, NO_RECORD)))
+        assertThatCall(() -> publish(batch(GOOD, MALFORMED_RECORD)))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasReason(Reason.INVALID_BATCH)
                 .hasText("record 1", "mq.Record");
@@ -155,7 +155,7 @@ class UnreadableRecordsTest {
 
     /** Stores malformed records. They are put in compressed batches, which the broker does not validate by default. */
     private void store() {
-        publish(compressed(GOOD, BAD_VALUE, NO_RECORD));
+        publish(compressed(GOOD, BAD_VALUE, MALFORMED_RECORD));
         publish(ProducedBatches.notCompressed());
         publish(compressed(BAD_NAME, OTHER_FIELDS));
         publish(batch(GOOD));
@@ -218,7 +218,7 @@ class UnreadableRecordsTest {
 
         assertThat(consumed).isEqualTo(fetched).hasSize(4);
         assertThat(consumed.get(0).getRecords())
-                .isEqualTo(compressed(GOOD, BAD_VALUE, NO_RECORD).getRecords());
+                .isEqualTo(compressed(GOOD, BAD_VALUE, MALFORMED_RECORD).getRecords());
         assertThat(counters().unreadableMessages()).isZero();
     }
 

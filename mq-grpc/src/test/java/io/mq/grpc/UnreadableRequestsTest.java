@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UnreadableRequestsTest {
 
     /** An unterminated varint. */
-    private static final byte[] NO_MESSAGE = {(byte) 0x80};
+    private static final byte[] MALFORMED_REQUEST = {(byte) 0x80};
 
     private final SwitchedLeadership leadership = new SwitchedLeadership();
 
@@ -50,7 +50,7 @@ class UnreadableRequestsTest {
     final ServerFixture server = ServerFixture.with();
 
     @RegisterExtension
-    final ServerFixture front = ServerFixture.with().ledBy(leadership);
+    final ServerFixture follower = ServerFixture.with().ledBy(leadership);
 
     @BeforeEach
     void createTopic() {
@@ -75,10 +75,10 @@ class UnreadableRequestsTest {
     @MethodSource("methods")
     void everyCallRejectsMalformedRequestAsInvalidArgument(MethodDescriptor<?, ?> method) throws Exception {
         try (LogRecorder log = LogRecorder.ofWarnings()) {
-            for (ServerFixture each : new ServerFixture[] {server, front}) {
-                assertThatEnd(end(each.channel(), method, NO_MESSAGE))
+            for (ServerFixture each : new ServerFixture[] {server, follower}) {
+                assertThatEnd(end(each.channel(), method, MALFORMED_REQUEST))
                         .hasCode(Code.INVALID_ARGUMENT)
-                        .names("request");
+                        .hasFieldViolation("request");
             }
             assertThat(log.texts()).isEmpty();
         }
@@ -155,7 +155,7 @@ class UnreadableRequestsTest {
         }
         assertThatEnd(end(server.channel(), MessageQueueServiceGrpc.getSubscribeMethod(), latin1(3)))
                 .hasCode(Code.INVALID_ARGUMENT)
-                .names("consumer_id")
+                .hasFieldViolation("consumer_id")
                 .hasText("UTF-8");
     }
 
@@ -166,10 +166,10 @@ class UnreadableRequestsTest {
                 .concat(ByteString.copyFrom(
                         new byte[] {0x1A, 10, 0x0A, 3, 'a', 'g', 'e', 0x12, 3, (byte) 0xED, (byte) 0xA0, (byte) 0x80}))
                 .toByteArray();
-        for (ServerFixture each : new ServerFixture[] {server, front}) {
+        for (ServerFixture each : new ServerFixture[] {server, follower}) {
             assertThatEnd(end(each.channel(), MessageQueueServiceGrpc.getPublishMethod(), request))
                     .hasCode(Code.INVALID_ARGUMENT)
-                    .names("headers['age']")
+                    .hasFieldViolation("headers['age']")
                     .hasText("headers['age'] is not UTF-8");
         }
     }
@@ -203,7 +203,7 @@ class UnreadableRequestsTest {
                 .toByteArray());
         await().until(() -> server.broker().status().subscriptions() == 1);
 
-        requests.onNext(NO_MESSAGE);
+        requests.onNext(MALFORMED_REQUEST);
 
         assertThatEnd((StatusRuntimeException) end.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .hasCode(Code.INVALID_ARGUMENT);
@@ -213,9 +213,9 @@ class UnreadableRequestsTest {
     @Test
     void malformedBatchRequestErrorNamesField() {
         assertThatCall(() -> {
-                    throw end(server.channel(), MessageQueueServiceGrpc.getPublishBatchMethod(), NO_MESSAGE);
+                    throw end(server.channel(), MessageQueueServiceGrpc.getPublishBatchMethod(), MALFORMED_REQUEST);
                 })
                 .hasReason(Reason.INVALID_BATCH)
-                .names("request");
+                .hasFieldViolation("request");
     }
 }

@@ -111,13 +111,13 @@ final class CertificateAuthorities implements Closeable {
     private void fill() throws IOException, InterruptedException, StartupFailedException {
         PrivateFiles.write(folder.resolve(PASSWORD), randomHex(PASSWORD_BYTES));
         // A random suffix distinguishes these CAs from those created by other runs.
-        String mark = randomHex(NAME_BYTES);
+        String suffix = randomHex(NAME_BYTES);
         List<List<String>> runs = new ArrayList<>();
         for (Purpose purpose : Purpose.values()) {
             runs.add(keyPair(
                     folder.resolve(purpose.store()),
                     AUTHORITY,
-                    "CN=mq %s %s".formatted(purpose.name, mark),
+                    "CN=mq %s %s".formatted(purpose.name, suffix),
                     AUTHORITY_DAYS,
                     List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,cRLSign")));
         }
@@ -157,48 +157,48 @@ final class CertificateAuthorities implements Closeable {
         return HexFormat.of().formatHex(random);
     }
 
-    private List<String> keyPair(Path store, String alias, String name, String days, List<String> further) {
+    private List<String> keyPair(Path store, String alias, String name, String days, List<String> extraArguments) {
         List<String> arguments = new ArrayList<>(List.of("-genkeypair", "-alias", alias, "-dname", name));
         arguments.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-startdate", START, "-validity", days));
         arguments.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
         // Pass the password in a file, because process arguments are visible to all users of the machine.
         arguments.addAll(List.of("-storepass:file", folder.resolve(PASSWORD).toString()));
-        arguments.addAll(further);
+        arguments.addAll(extraArguments);
         return arguments;
     }
 
     /**
      * Issues a node's two certificates, one to present to clients and one to present to other nodes.
      *
-     * @param workshop an empty private scratch directory, which can be deleted afterwards
+     * @param scratchDirectory an empty private scratch directory, which can be deleted afterwards
      */
-    Map<Purpose, Signed> signNode(HostNames hosts, Path workshop)
+    Map<Purpose, Signed> signNode(HostNames hosts, Path scratchDirectory)
             throws IOException, InterruptedException, StartupFailedException {
         List<List<String>> runs = new ArrayList<>();
         for (Purpose purpose : Purpose.values()) {
-            runs.add(signing(purpose, "node", List.of("eku=" + purpose.usage, hosts.extension()), workshop));
+            runs.add(signing(purpose, "node", List.of("eku=" + purpose.usage, hosts.extension()), scratchDirectory));
         }
         Keytool.run(runs);
         Map<Purpose, Signed> all = new EnumMap<>(Purpose.class);
         for (Purpose purpose : Purpose.values()) {
-            all.put(purpose, read(workshop.resolve(purpose.store())));
+            all.put(purpose, read(scratchDirectory.resolve(purpose.store())));
         }
         return all;
     }
 
     /** Issues a client certificate with the user name as its common name. */
-    Signed signClient(String user, Path workshop) throws IOException, InterruptedException, StartupFailedException {
-        Keytool.run(List.of(signing(Purpose.CLIENTS, user, List.of("eku=clientAuth"), workshop)));
-        return read(workshop.resolve(Purpose.CLIENTS.store()));
+    Signed signClient(String user, Path scratchDirectory) throws IOException, InterruptedException, StartupFailedException {
+        Keytool.run(List.of(signing(Purpose.CLIENTS, user, List.of("eku=clientAuth"), scratchDirectory)));
+        return read(scratchDirectory.resolve(Purpose.CLIENTS.store()));
     }
 
-    private List<String> signing(Purpose purpose, String name, List<String> extensions, Path workshop)
+    private List<String> signing(Purpose purpose, String name, List<String> extensions, Path scratchDirectory)
             throws IOException {
         // keytool writes the new key to the keystore that contains the signing CA, so work on a copy of that keystore.
-        Path copy = Files.copy(folder.resolve(purpose.store()), workshop.resolve(purpose.store()));
-        List<String> further = new ArrayList<>(List.of("-signer", AUTHORITY, "-ext", "ku:c=digitalSignature"));
-        extensions.forEach(extension -> further.addAll(List.of("-ext", extension)));
-        return keyPair(copy, SIGNED, "CN=" + name, CERTIFICATE_DAYS, further);
+        Path copy = Files.copy(folder.resolve(purpose.store()), scratchDirectory.resolve(purpose.store()));
+        List<String> extraArguments = new ArrayList<>(List.of("-signer", AUTHORITY, "-ext", "ku:c=digitalSignature"));
+        extensions.forEach(extension -> extraArguments.addAll(List.of("-ext", extension)));
+        return keyPair(copy, SIGNED, "CN=" + name, CERTIFICATE_DAYS, extraArguments);
     }
 
     private Signed read(Path store) throws IOException {

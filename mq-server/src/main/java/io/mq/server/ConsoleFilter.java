@@ -24,20 +24,20 @@ public final class ConsoleFilter implements Filter {
     public boolean isLoggable(LogRecord record) {
         String logger = String.valueOf(record.getLoggerName());
         return (logger.startsWith(OWN) || record.getLevel().intValue() >= Level.WARNING.intValue())
-                && !isClientGone(record)
-                && !isNoHttp(record);
+                && !isClientDisconnect(record)
+                && !isNonHttpInput(record);
     }
 
     /**
      * Matches the error logged for non-HTTP input, such as each TLS handshake that arrives before the node has enabled
      * TLS.
      */
-    private static boolean isNoHttp(LogRecord record) {
+    private static boolean isNonHttpInput(LogRecord record) {
         return record.getThrown() instanceof IllegalStateException thrown
                 && String.valueOf(thrown.getMessage()).startsWith("Unknown protocol");
     }
 
-    private static boolean isClientGone(LogRecord record) {
+    private static boolean isClientDisconnect(LogRecord record) {
         Throwable cause = record.getThrown();
         if (cause == null) {
             // The record has no exception, so search its message. The application server embeds some stack traces

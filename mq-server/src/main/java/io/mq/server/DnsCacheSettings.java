@@ -19,7 +19,7 @@ final class DnsCacheSettings {
     private static final String SECONDS = "5";
 
     /** The JDK's default cache time of failed lookups. Any other value was set by the operator and is kept. */
-    private static final String USUAL_NEGATIVE_SECONDS = "10";
+    private static final String JDK_NEGATIVE_SECONDS = "10";
 
     /** Failed lookups are cached only briefly, because the name of a starting node may not resolve at first. */
     private static final String NEGATIVE_SECONDS = "1";
@@ -34,7 +34,7 @@ final class DnsCacheSettings {
         if (Security.getProperty(TTL) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
             Security.setProperty(TTL, SECONDS);
         }
-        if (USUAL_NEGATIVE_SECONDS.equals(Security.getProperty(NEGATIVE_TTL))) {
+        if (JDK_NEGATIVE_SECONDS.equals(Security.getProperty(NEGATIVE_TTL))) {
             Security.setProperty(NEGATIVE_TTL, NEGATIVE_SECONDS);
         }
         System.getProperties().putIfAbsent(TTL, SECONDS);

@@ -34,15 +34,15 @@ record FileOwner(Optional<UserPrincipal> user) {
         return Files.exists(directory) ? directory : existing(directory.getParent());
     }
 
-    void takeWithFiles(Path folder) throws IOException {
-        take(List.of(folder));
+    void chownWithFiles(Path folder) throws IOException {
+        chown(List.of(folder));
         try (Stream<Path> files = Files.list(folder)) {
-            take(files.toList());
+            chown(files.toList());
         }
     }
 
     /** Changes the owner of each file that root owns to the node's user. */
-    void take(List<Path> files) throws IOException {
+    void chown(List<Path> files) throws IOException {
         if (user.isEmpty()) {
             return;
         }

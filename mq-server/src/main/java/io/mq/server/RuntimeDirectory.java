@@ -48,7 +48,7 @@ final class RuntimeDirectory implements Closeable {
             Files.createDirectories(root);
             requireDiskSpace(root);
             FileChannel lock = lock(root, dataDirectory);
-            return new RuntimeDirectory(root, plainLink(root), lock);
+            return new RuntimeDirectory(root, asciiLink(root), lock);
         } catch (AccessDeniedException e) {
             throw new StartupFailedException(
                     StartupFailedException.DIRECTORY_UNUSABLE,
@@ -91,7 +91,7 @@ final class RuntimeDirectory implements Closeable {
      * Creates an ASCII-only symlink if the path has non-ASCII characters, because Payara cannot load its XML schemas
      * from such a path.
      */
-    private static Optional<Path> plainLink(Path root) throws IOException {
+    private static Optional<Path> asciiLink(Path root) throws IOException {
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(root.toString())) {
             return Optional.empty();
         }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class SecureCommand implements Callable<Integer> {
 
-    private static final String USUAL_USER = "admin";
+    private static final String DEFAULT_USER = "admin";
 
     /** The subset of valid user names that is safe in both a certificate subject and a file name. */
     private static final Pattern USER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
@@ -56,7 +56,7 @@ final class SecureCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "The administrator's user name. Default: " + USUAL_USER
+            description = "The administrator's user name. Default: " + DEFAULT_USER
                     + ", or none with --authority, because the cluster already has an administrator.")
     private String user;
 
@@ -121,7 +121,7 @@ final class SecureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        requireSensible();
+        validateOptions();
         try {
             print(run());
             return 0;
@@ -140,30 +140,30 @@ final class SecureCommand implements Callable<Integer> {
         }
     }
 
-    private void requireSensible() {
+    private void validateOptions() {
         hosts = hosts.stream()
                 .map(host -> HostNames.find(host)
-                        .orElseThrow(() -> bad("--host %s is neither a host name nor an IP address".formatted(host))))
+                        .orElseThrow(() -> usageError("--host %s is neither a host name nor an IP address".formatted(host))))
                 .toList();
         requireName("--user", user);
         requireName("--client", change.client);
         boolean hasCertificateForHosts = !change.isNewAdministrator && change.client == null;
         if (!hosts.isEmpty() && !hasCertificateForHosts) {
-            throw bad("--host applies only when node certificates are created");
+            throw usageError("--host applies only when node certificates are created");
         }
         boolean hasAdministrator = !change.isRenewal && change.client == null;
         if (user != null && !hasAdministrator) {
-            throw bad("--user applies only when an administrator is created");
+            throw usageError("--user applies only when an administrator is created");
         }
     }
 
     private void requireName(String option, String name) {
         if (name != null && !USER.matcher(name).matches()) {
-            throw bad(option + " must be 1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
+            throw usageError(option + " must be 1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
         }
     }
 
-    private ParameterException bad(String text) {
+    private ParameterException usageError(String text) {
         return new ParameterException(spec.commandLine(), text);
     }
 
@@ -184,13 +184,13 @@ final class SecureCommand implements Callable<Integer> {
                     Path.of(change.client + ".pem").toAbsolutePath());
         }
         if (change.isNewAdministrator) {
-            return securing.addAdministrator(name.orElse(USUAL_USER));
+            return securing.addAdministrator(name.orElse(DEFAULT_USER));
         }
         if (change.isRenewal) {
             return securing.renew(authority.folders(), hosts);
         }
         return securing.secure(
-                authority.folders(), hosts, authority.existing == null ? name.or(() -> Optional.of(USUAL_USER)) : name);
+                authority.folders(), hosts, authority.existing == null ? name.or(() -> Optional.of(DEFAULT_USER)) : name);
     }
 
     private Path directory(CoreClasses core) throws StartupFailedException {

@@ -27,7 +27,7 @@ final class SecuritySetup {
     private final FileOwner owner;
 
     /** The staging directory for new files. It may contain leftovers from an interrupted run. */
-    private final Path workshop;
+    private final Path stagingDirectory;
 
     /** @param dataDirectory an absolute path */
     SecuritySetup(CoreClasses core, Path dataDirectory) throws IOException {
@@ -35,7 +35,7 @@ final class SecuritySetup {
         this.dataDirectory = dataDirectory;
         this.folder = SecurityFolder.of(dataDirectory);
         this.owner = FileOwner.of(dataDirectory);
-        this.workshop = dataDirectory.resolve("security.new");
+        this.stagingDirectory = dataDirectory.resolve("security.new");
     }
 
     /**
@@ -65,14 +65,14 @@ final class SecuritySetup {
                         ? CertificateAuthorities.open(
                                 authorityFolders.existing().get())
                         : CertificateAuthorities.create(
-                                authorityFolders.created().orElse(usualAuthorityFolder()));
+                                authorityFolders.created().orElse(defaultAuthorityFolder()));
                 Closeable lock = lock()) {
             SecureReport report = new SecureReport(
                     "%s is secured: from its next start, the node uses TLS and requires authentication."
                             .formatted(dataDirectory));
             HostNames hosts = HostNames.ofThisMachine().and(furtherHosts);
             Map<Purpose, Signed> certificates = signNode(authorities, hosts);
-            SecurityFolder next = new SecurityFolder(PrivateFiles.createFolder(workshop));
+            SecurityFolder next = new SecurityFolder(PrivateFiles.createFolder(stagingDirectory));
             next.put(certificates);
             next.putSettings();
             if (user.isPresent()) {
@@ -80,12 +80,12 @@ final class SecuritySetup {
                 next.put(administrator);
                 report.administrator(administrator);
             }
-            owner.takeWithFiles(workshop);
+            owner.chownWithFiles(stagingDirectory);
             authorities.keep();
-            PrivateFiles.rename(workshop, folder.path());
+            PrivateFiles.rename(stagingDirectory, folder.path());
             return addCertificates(report, hosts, certificates, authorities);
         } finally {
-            PrivateFiles.deleteTree(workshop);
+            PrivateFiles.deleteTree(stagingDirectory);
         }
     }
 
@@ -104,12 +104,12 @@ final class SecuritySetup {
             Map<Purpose, Signed> certificates = signNode(authorities, hosts);
             authorities.keep();
             folder.put(certificates);
-            owner.takeWithFiles(folder.path());
+            owner.chownWithFiles(folder.path());
             SecureReport report = new SecureReport(
                     "%s has new certificates, which a running node loads within seconds.".formatted(dataDirectory));
             return addCertificates(report, hosts, certificates, authorities);
         } finally {
-            PrivateFiles.deleteTree(workshop);
+            PrivateFiles.deleteTree(stagingDirectory);
         }
     }
 
@@ -120,7 +120,7 @@ final class SecuritySetup {
         try (Closeable lock = lock()) {
             Administrator administrator = administrator(user);
             folder.put(administrator);
-            owner.takeWithFiles(folder.path());
+            owner.chownWithFiles(folder.path());
             return new SecureReport("%s will have this administrator after its next start.".formatted(dataDirectory))
                     .administrator(administrator)
                     .ca(folder.ca());
@@ -158,12 +158,12 @@ final class SecuritySetup {
         return new StartupFailedException(StartupFailedException.BAD_OPTION, text);
     }
 
-    private Path usualAuthorityFolder() {
+    private Path defaultAuthorityFolder() {
         return dataDirectory.resolveSibling(dataDirectory.getFileName() + "-authority");
     }
 
     private CertificateAuthorities open(AuthorityFolders folders) throws StartupFailedException {
-        Path usual = usualAuthorityFolder();
+        Path usual = defaultAuthorityFolder();
         if (folders.existing().isEmpty() && !Files.exists(usual)) {
             throw refused(
                     "%s does not exist; set --authority to the directory of the certificate authority. If it is lost, create a new one with --renew --new-authority DIR, which all nodes and clients must then trust"
@@ -174,7 +174,7 @@ final class SecuritySetup {
 
     private Map<Purpose, Signed> signNode(CertificateAuthorities authorities, HostNames hosts)
             throws IOException, InterruptedException, StartupFailedException {
-        return authorities.signNode(hosts, PrivateFiles.createFolder(workshop));
+        return authorities.signNode(hosts, PrivateFiles.createFolder(stagingDirectory));
     }
 
     private SecureReport addCertificates(
@@ -200,7 +200,7 @@ final class SecuritySetup {
         StartupReport.requireNoFailure();
         try {
             Closeable runtime = RuntimeDirectory.lock(dataDirectory);
-            owner.take(Stream.of("", "lock", "node.properties", "runtime", "runtime/lock")
+            owner.chown(Stream.of("", "lock", "node.properties", "runtime", "runtime/lock")
                     .map(dataDirectory::resolve)
                     .toList());
             return () -> {

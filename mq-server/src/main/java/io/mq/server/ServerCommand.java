@@ -41,9 +41,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class ServerCommand implements Callable<Integer> {
 
     /** The CLI command groups that the server jar also provides, so that an operator needs only this one jar. */
-    private static final List<Command> CLIENT_NOUNS = Stream.of(
+    private static final List<Command> CLI_COMMANDS = Stream.of(
                     ClusterCommand.class, AccessCommand.class, TopicCommand.class)
-            .map(noun -> noun.getAnnotation(Command.class))
+            .map(cliCommand -> cliCommand.getAnnotation(Command.class))
             .toList();
 
     @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
@@ -56,7 +56,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     public static void main(String[] args) throws IOException {
         if (args.length > 0
-                && CLIENT_NOUNS.stream().anyMatch(noun -> noun.name().equals(args[0]))) {
+                && CLI_COMMANDS.stream().anyMatch(cliCommand -> cliCommand.name().equals(args[0]))) {
             Mq.main(args);
             return;
         }
@@ -71,35 +71,35 @@ public final class ServerCommand implements Callable<Integer> {
     static CommandLine commandLine(SettingOptions settings) {
         CommandLine commandLine = new CommandLine(new ServerCommand());
         settings.addTo(commandLine.getCommandSpec());
-        CLIENT_NOUNS.forEach(noun -> commandLine.addSubcommand(noun.name(), listed(noun, commandLine)));
+        CLI_COMMANDS.forEach(cliCommand -> commandLine.addSubcommand(cliCommand.name(), placeholderFor(cliCommand, commandLine)));
         return commandLine
                 .setExecutionStrategy(parsed -> {
                     settings.apply(parsed);
                     return new CommandLine.RunLast().execute(parsed);
                 })
-                .setParameterExceptionHandler(ServerCommand::refuse);
+                .setParameterExceptionHandler(ServerCommand::printUsageError);
     }
 
     /** Creates a placeholder subcommand, so that a CLI command group appears in the help and in suggestions. */
-    private static CommandSpec listed(Command noun, CommandLine commandLine) {
+    private static CommandSpec placeholderFor(Command cliCommand, CommandLine commandLine) {
         Runnable misplaced = () -> {
-            throw new ParameterException(commandLine, noun.name() + " must be the first argument");
+            throw new ParameterException(commandLine, cliCommand.name() + " must be the first argument");
         };
         CommandSpec command = CommandSpec.wrapWithoutInspection(misplaced);
-        command.usageMessage().description(noun.description());
+        command.usageMessage().description(cliCommand.description());
         command.parser().unmatchedArgumentsAllowed(true);
         return command;
     }
 
     /** Prints a usage error and any similar options on one line, because the full usage text is several pages long. */
-    private static int refuse(ParameterException e, String[] args) {
-        List<String> near = e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
+    private static int printUsageError(ParameterException e, String[] args) {
+        List<String> suggestions = e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
         e.getCommandLine()
                 .getErr()
                 .printf(
                         "mq: %s%s; see --help for usage%n",
                         e.getMessage().replaceFirst("^Error: ", ""),
-                        near.isEmpty() ? "" : ", you may have meant " + String.join(" or ", near));
+                        suggestions.isEmpty() ? "" : ", you may have meant " + String.join(" or ", suggestions));
         return e.getCommandLine().getCommandSpec().exitCodeOnInvalidInput();
     }
 

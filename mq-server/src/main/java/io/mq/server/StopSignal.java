@@ -61,12 +61,12 @@ final class StopSignal {
 
     void await() throws InterruptedException {
         received.await();
-        Thread watchdog = new Thread(StopSignal::endLate, "mq-stop-watchdog");
+        Thread watchdog = new Thread(StopSignal::haltAfterDeadline, "mq-stop-watchdog");
         watchdog.setDaemon(true);
         watchdog.start();
     }
 
-    private static void endLate() {
+    private static void haltAfterDeadline() {
         try {
             TimeUnit.NANOSECONDS.sleep(STOP_TIME_MAX.toNanos());
         } catch (InterruptedException e) {

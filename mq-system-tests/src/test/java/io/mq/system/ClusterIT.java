@@ -12,7 +12,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
-import io.mq.system.console.ClusterWalk;
+import io.mq.system.console.ClusterConsoleChecks;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -43,10 +43,10 @@ class ClusterIT extends ConsumersContract {
         return Servers.grown(directory);
     }
 
-    private static PublishResponse publishUntilTaken(TestClient client, String payload) {
+    private static PublishResponse publishWithRetry(TestClient client, String payload) {
         return await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                .until(() -> client.publish("orders", payload), answer -> true);
+                .until(() -> client.publish("orders", payload), response -> true);
     }
 
     private static List<String> read(TestClient client, int count) {
@@ -87,24 +87,24 @@ class ClusterIT extends ConsumersContract {
         List<String> acknowledged = new ArrayList<>(List.of("before"));
         TestClient follower = servers.client(1);
         for (int i = 0; i < 20; i++) {
-            assertThat(publishUntilTaken(follower, "m" + i).getDurability()).isEqualTo(Durability.REPLICATED);
+            assertThat(publishWithRetry(follower, "m" + i).getDurability()).isEqualTo(Durability.REPLICATED);
             acknowledged.add("m" + i);
         }
         assertThat(read(follower, acknowledged.size())).isEqualTo(acknowledged);
 
         servers.kill(0);
-        publishUntilTaken(follower, "after");
+        publishWithRetry(follower, "after");
         acknowledged.add("after");
 
         // The producer is not idempotent, so a message that was retried during the election may be duplicated.
         assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
         assertThat(read(follower, acknowledged.size())).contains("after");
 
-        servers.startAgain(0);
-        ClusterWalk.drainAndResume(servers.httpUrl(0), "n0");
+        servers.restart(0);
+        ClusterConsoleChecks.drainAndResume(servers.httpUrl(0), "n0");
         drainAndResumeByCommand(TestShell.in(home, servers.httpUrl(1)), "n1");
         servers.kill(2);
-        publishUntilTaken(follower, "last");
+        publishWithRetry(follower, "last");
         acknowledged.add("last");
         assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));
     }

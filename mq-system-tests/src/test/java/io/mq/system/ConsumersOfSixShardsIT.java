@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ConsumersOfSixShardsIT extends QueuesContract {
 
     private static final int SHARDS = 6;
-    private static final int LEADS_NOTHING = 2;
+    private static final int DRAINED_NODE = 2;
 
     @Override
     Servers start(Path directory) throws IOException {
@@ -44,7 +44,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     @Test
     void javaConsumerReadsEachPartitionFromItsLeader() {
         publishToEach(0, 1);
-        try (MqClient client = servers.javaClient(LEADS_NOTHING);
+        try (MqClient client = servers.javaClient(DRAINED_NODE);
                 Consumer consumer =
                         client.consumer(ConsumerConfig.group(name, name).build())) {
             poll(PARTITIONS, consumer);
@@ -80,10 +80,10 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     void streamsAtOtherNodesSurviveNodeLossWithoutRedelivery() {
         List<RecordingCall<SubscribeRequest, Message>> subscribers = groups("plain").stream()
                 .map(group -> RecordingCall.subscribe(
-                        servers.client(LEADS_NOTHING),
+                        servers.client(DRAINED_NODE),
                         SubscribeRequest.newBuilder().setTopic(name).setConsumerGroup(group)))
                 .toList();
-        try (MqClient client = servers.javaClient(LEADS_NOTHING);
+        try (MqClient client = servers.javaClient(DRAINED_NODE);
                 Producer producer = client.producer(name)) {
             List<Consumer> consumers = groups("java").stream()
                     .map(group -> client.consumer(

@@ -95,7 +95,7 @@ class EncryptionIT {
      * Publishes two scheduled messages that contain {@code MARKER}, to cover the side logs. One message becomes due,
      * and is then dead-lettered and edited. The other stays scheduled.
      */
-    private static void leaveJobs(TestClient client) {
+    private static void storeQueueMessages(TestClient client) {
         client.createTopic("jobs", 1);
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
         PublishRequest.Builder job = TestQueue.keyed(MARKER)
@@ -159,7 +159,7 @@ class EncryptionIT {
                 }
                 assertThat(read(client, published.size())).isEqualTo(published);
                 if (runNumber == 0) {
-                    leaveJobs(client);
+                    storeQueueMessages(client);
                 }
                 server.kill();
             }
@@ -257,14 +257,14 @@ class EncryptionIT {
                 for (int i = 0; i < 20; i++) {
                     published.add(publish(client, i));
                 }
-                leaveJobs(client);
+                storeQueueMessages(client);
             }
             shredAnotherTopic(running.get(2));
             running.get(2).kill();
             deleteTree(servers.options(2).dataDirectory());
-            ServerProcess anew = servers.launch(2);
-            awaitMember(anew);
-            try (TestClient client = new TestClient(anew.grpcAddress())) {
+            ServerProcess restarted = servers.launch(2);
+            awaitMember(restarted);
+            try (TestClient client = new TestClient(restarted.grpcAddress())) {
                 assertThat(read(client, published.size())).isEqualTo(published);
                 // Retry, because calls may fail while the node takes over the leadership of a shard.
                 soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class)

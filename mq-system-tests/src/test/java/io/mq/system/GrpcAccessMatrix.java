@@ -145,18 +145,18 @@ final class GrpcAccessMatrix {
         if (authorization != null) {
             headers.put(AUTHORIZATION, authorization);
         }
-        CompletableFuture<Code> answer = new CompletableFuture<>();
+        CompletableFuture<Code> response = new CompletableFuture<>();
         ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(A message) {
-                        answer.complete(Code.OK);
+                        response.complete(Code.OK);
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        answer.complete(status.getCode());
+                        response.complete(status.getCode());
                     }
                 },
                 headers);
@@ -165,7 +165,7 @@ final class GrpcAccessMatrix {
         if (method.getType().clientSendsOneMessage()) {
             call.halfClose();
         }
-        Code code = answer.get();
+        Code code = response.get();
         if (!method.getType().serverSendsOneMessage()) {
             call.cancel("seen enough", null);
         }

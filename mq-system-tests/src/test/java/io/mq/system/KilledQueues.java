@@ -93,7 +93,7 @@ final class KilledQueues {
     private void run() throws IOException {
         Stream.of(gaps, delayed, redriven, held)
                 .forEach(queue -> servers.client(0).createTopic(queue.topic(), PARTITIONS));
-        ackEverySecond();
+        ackEvenOffsets();
         delayMany();
         publishToEach(held, 1);
         heldMessages = held.receive(PARTITIONS);
@@ -102,7 +102,7 @@ final class KilledQueues {
             beginRedrive();
             servers.kill(0);
         }
-        servers.startAgain(0);
+        servers.restart(0);
         heapBytesAfterRestart = liveHeapBytes();
     }
 
@@ -114,7 +114,7 @@ final class KilledQueues {
         IntStream.range(0, PARTITIONS).forEach(partition -> queue.publish(partition, TestQueue.batch(count)));
     }
 
-    private void ackEverySecond() {
+    private void ackEvenOffsets() {
         for (int i = 0; i < 2 * gapCount / BATCH_MESSAGES; i++) {
             gaps.publish(i % PARTITIONS, TestQueue.batch(BATCH_MESSAGES));
         }

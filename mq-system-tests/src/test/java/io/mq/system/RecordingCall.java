@@ -32,19 +32,19 @@ final class RecordingCall<Q, A> implements ClientResponseObserver<Q, A>, AutoClo
     }
 
     static RecordingCall<SubscribeRequest, Message> subscribe(TestClient client, SubscribeRequest.Builder request) {
-        RecordingCall<SubscribeRequest, Message> tail = new RecordingCall<>();
-        client.async().subscribe(request.build(), tail);
-        return tail;
+        RecordingCall<SubscribeRequest, Message> recording = new RecordingCall<>();
+        client.async().subscribe(request.build(), recording);
+        return recording;
     }
 
     /** Opens a {@code Consume} stream and waits for its ready response. */
     static RecordingCall<ConsumeRequest, ConsumeResponse> consume(TestClient client, ConsumeInit.Builder init) {
-        RecordingCall<ConsumeRequest, ConsumeResponse> tail = new RecordingCall<>();
+        RecordingCall<ConsumeRequest, ConsumeResponse> recording = new RecordingCall<>();
         client.async()
-                .consume(tail)
+                .consume(recording)
                 .onNext(ConsumeRequest.newBuilder().setInit(init).build());
-        assertThat(tail.atLeast(1).get(0).hasReady()).isTrue();
-        return tail;
+        assertThat(recording.atLeast(1).get(0).hasReady()).isTrue();
+        return recording;
     }
 
     void send(Q request) {
@@ -81,8 +81,8 @@ final class RecordingCall<Q, A> implements ClientResponseObserver<Q, A>, AutoClo
     }
 
     @Override
-    public void onNext(A answer) {
-        received.add(answer);
+    public void onNext(A response) {
+        received.add(response);
     }
 
     @Override

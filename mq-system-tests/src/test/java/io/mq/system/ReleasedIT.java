@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.KeptPromises.assertKept;
+import static io.mq.system.ReleaseCompatibility.assertKept;
 import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,15 +25,15 @@ class ReleasedIT {
     private Path work;
 
     private ReleaseInspector of020() {
-        return new ReleaseInspector(KeptPromises.recordOf("0.2.0"), work)
+        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.2.0"), work)
                 .then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
     }
 
     private ReleaseInspector of030() {
-        return new ReleaseInspector(KeptPromises.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueGoesOn);
+        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueResumes);
     }
 
-    private static void assertStoredQueueGoesOn(ServerProcess server) {
+    private static void assertStoredQueueResumes(ServerProcess server) {
         try (TestClient client = new TestClient(server.grpcAddress())) {
             TestQueue queue = new TestQueue(() -> client, "jobs-1", "workers-1");
             List<Message> received = new ArrayList<>();
@@ -53,7 +53,7 @@ class ReleasedIT {
             assertThatThrownBy(queue::receive)
                     .hasMessageStartingWith("FAILED_PRECONDITION")
                     .hasMessageContaining("upgrade");
-            List<Message> formerLetters = queue.deadLetters(0);
+            List<Message> oldDeadLetters = queue.deadLetters(0);
             soon().until(() -> rest.json("POST", "/api/v1/cluster/upgrade", "").statusCode(), status -> status == 200);
 
             TopicDescription topic = queue.describeTopic();
@@ -69,7 +69,7 @@ class ReleasedIT {
 
             // The old data has a dead-letter topic with one partition, although the source topic has three. Check that
             // the old dead letters are kept, and that each new one goes to the partition number of its message.
-            assertThat(queue.deadLetters(0)).hasSize(formerLetters.size() + 1).containsAll(formerLetters);
+            assertThat(queue.deadLetters(0)).hasSize(oldDeadLetters.size() + 1).containsAll(oldDeadLetters);
             assertThat(rejected)
                     .allSatisfy(message -> assertThat(queue.deadLetters(message.getPartition()))
                             .last()

@@ -1,6 +1,6 @@
 package io.mq.system;
 
-import static io.mq.system.KeptPromises.assertKept;
+import static io.mq.system.ReleaseCompatibility.assertKept;
 
 import io.mq.system.released.ReleaseInspector;
 import java.io.IOException;

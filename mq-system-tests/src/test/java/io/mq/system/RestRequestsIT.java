@@ -53,13 +53,13 @@ class RestRequestsIT extends RequestsContract {
         "PUT, /api/v1/node, 405, METHOD_NOT_ALLOWED"
     })
     void errorsOnAllPathsUseProblemJson(String method, String target, int status, String part) throws IOException {
-        Answer answer = http.send(method, target, NO_BODY);
+        Answer response = http.send(method, target, NO_BODY);
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.headers().get("content-type")).startsWith("application/problem+json");
-        assertThat(answer.body()).contains(part);
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        assertThat(response.headers().get("content-type")).startsWith("application/problem+json");
+        assertThat(response.body()).contains(part);
         if (status == 405) {
-            assertThat(answer.headers().get("allow")).contains("GET").doesNotContain(method);
+            assertThat(response.headers().get("allow")).contains("GET").doesNotContain(method);
         }
     }
 
@@ -74,11 +74,11 @@ class RestRequestsIT extends RequestsContract {
                 "*/*"
             })
     void metricsAreTextRegardlessOfAcceptHeader(String accept) throws IOException {
-        Answer answer = http.send("GET", "/metrics?collect[]=cpu", NO_BODY, "Accept: " + accept);
+        Answer response = http.send("GET", "/metrics?collect[]=cpu", NO_BODY, "Accept: " + accept);
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.headers().get("content-type")).containsAnyOf("text/plain", "application/openmetrics-text");
-        assertThat(answer.body()).contains("mq_checkpoint_age_seconds");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.headers().get("content-type")).containsAnyOf("text/plain", "application/openmetrics-text");
+        assertThat(response.body()).contains("mq_checkpoint_age_seconds");
     }
 
     @Test
@@ -89,13 +89,13 @@ class RestRequestsIT extends RequestsContract {
                 "{\"name\":\"raw\"}".getBytes(StandardCharsets.UTF_8),
                 "Content-Type: application/json");
 
-        Answer answer = http.send(
+        Answer response = http.send(
                 "POST",
                 "/api/v1/topics/raw/messages?key=schlüssel&header.größe=ü",
                 "Hi".getBytes(StandardCharsets.UTF_8),
                 "Content-Type: text/plain");
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(201);
+        assertThat(response.status()).as(response.body()).isEqualTo(201);
         assertThat(http.send("GET", "/api/v1/topics/raw/partitions/0/messages?encoding=utf8", NO_BODY)
                         .body())
                 .contains("\"key\":\"schlüssel\"", "\"größe\":\"ü\"");

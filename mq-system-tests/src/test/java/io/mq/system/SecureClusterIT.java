@@ -156,17 +156,17 @@ class SecureClusterIT {
                     administrator.channel(nodes.get(0).grpcAddress()).build());
             clients.add(publisher);
             publisher.publish("orders", "before");
-            alices.forEach(tail -> tail.atLeast(1));
-            bobs.forEach(tail -> tail.atLeast(1));
+            alices.forEach(subscription -> subscription.atLeast(1));
+            bobs.forEach(subscription -> subscription.atLeast(1));
 
             for (ServerProcess server : nodes) {
                 change(server, administrator, "PATCH", "access/users/alice", "{'password':'new'}");
             }
 
-            assertThat(alices).extracting(tail -> tail.awaitEnd().getCode()).containsOnly(Status.Code.UNAUTHENTICATED);
+            assertThat(alices).extracting(subscription -> subscription.awaitEnd().getCode()).containsOnly(Status.Code.UNAUTHENTICATED);
             publisher.publish("orders", "after");
-            bobs.forEach(tail -> tail.atLeast(2));
-            assertThat(alices).allSatisfy(tail -> assertThat(tail.atLeast(1)).hasSize(1));
+            bobs.forEach(subscription -> subscription.atLeast(2));
+            assertThat(alices).allSatisfy(subscription -> assertThat(subscription.atLeast(1)).hasSize(1));
         } finally {
             clients.forEach(TestClient::close);
         }
@@ -183,19 +183,19 @@ class SecureClusterIT {
                 "{'name':'%s','password':'old','roles':['consumer']}".formatted(user));
         Path password = Files.writeString(directory.resolve(user), "old");
         Login login = new Login(administrator.authorities(), Optional.of(user), Optional.of(password));
-        List<RecordingCall<SubscribeRequest, Message>> tails = new ArrayList<>();
+        List<RecordingCall<SubscribeRequest, Message>> subscriptions = new ArrayList<>();
         for (ServerProcess server : nodes) {
             await().atMost(SOON).until(() -> listTopics(server, login) == Status.Code.OK);
             TestClient client =
                     new TestClient(login.channel(server.grpcAddress()).build());
             clients.add(client);
-            tails.add(RecordingCall.subscribe(
+            subscriptions.add(RecordingCall.subscribe(
                     client,
                     SubscribeRequest.newBuilder()
                             .setTopic("orders")
                             .setStart(StartPosition.newBuilder().setEarliest(true))));
         }
-        return tails;
+        return subscriptions;
     }
 
     /** Exports a CA that {@code mq secure} created as PEM files, so that openssl can sign certificates with it. */
@@ -227,8 +227,8 @@ class SecureClusterIT {
             for (int i = 0; i < SIZE; i++) {
                 install("new-server", i, "server.pem");
                 install("new-node", i, "node.pem");
-                awaitShown(nodes.get(i), "localhost", "new-server");
-                awaitShown(nodes.get(i), "node.mq.invalid", "new-node");
+                awaitCertificate(nodes.get(i), "localhost", "new-server");
+                awaitCertificate(nodes.get(i), "node.mq.invalid", "new-node");
             }
         } finally {
             isOver.set(true);
@@ -236,7 +236,7 @@ class SecureClusterIT {
         assertThat(producers).allSatisfy(producer -> assertThat(producer.join()).isPositive());
     }
 
-    private void awaitShown(ServerProcess node, String askedName, String subject) {
+    private void awaitCertificate(ServerProcess node, String askedName, String subject) {
         String command =
                 "openssl s_client -alpn h2 -connect %s -servername %s".formatted(node.grpcAddress(), askedName);
         await().atMost(SOON)

@@ -70,8 +70,8 @@ class SecureIT {
                 .header("Content-Type", "application/json")
                 .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
                 .build();
-        HttpResponse<String> answer = login.http().send(request, BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 201);
+        HttpResponse<String> response = login.http().send(request, BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
     }
 
     private static Status.Code describeOrders(ManagedChannel channel) {
@@ -91,9 +91,9 @@ class SecureIT {
         useWithoutSecurity(ServerOptions.in(directory));
         ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
         Login administrator = SecuredDirectory.secure(options);
-        Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
+        Login anonymous = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
         Path guess = Files.writeString(directory.resolve("guess"), "guess");
-        Login guesser = new Login(administrator.authorities(), administrator.user(), Optional.of(guess));
+        Login wrongPassword = new Login(administrator.authorities(), administrator.user(), Optional.of(guess));
         for (int runNumber = 0; runNumber < 2; runNumber++) {
             boolean isFirst = runNumber == 0;
             try (ServerProcess server =
@@ -101,19 +101,19 @@ class SecureIT {
                 assertThat(server.httpUrl()).startsWith("https://");
                 assertThat(get(server, administrator, "/api/v1/topics").statusCode())
                         .isEqualTo(200);
-                assertThat(get(server, nobody, "/api/v1/topics").statusCode()).isEqualTo(401);
-                assertThat(get(server, guesser, "/api/v1/topics").statusCode()).isEqualTo(401);
+                assertThat(get(server, anonymous, "/api/v1/topics").statusCode()).isEqualTo(401);
+                assertThat(get(server, wrongPassword, "/api/v1/topics").statusCode()).isEqualTo(401);
                 for (String page : List.of("/metrics", "/openapi", "//metrics", "/health/../metrics")) {
-                    assertThat(get(server, nobody, page).statusCode()).as(page).isEqualTo(401);
+                    assertThat(get(server, anonymous, page).statusCode()).as(page).isEqualTo(401);
                 }
-                assertThat(get(server, nobody, "/health").body()).contains("UP").doesNotContain("data");
+                assertThat(get(server, anonymous, "/health").body()).contains("UP").doesNotContain("data");
                 assertThat(listTopics(server, administrator)).isEqualTo(Status.Code.OK);
-                assertThat(listTopics(server, nobody)).isEqualTo(Status.Code.UNAUTHENTICATED);
-                assertThat(listTopics(server, guesser)).isEqualTo(Status.Code.UNAUTHENTICATED);
+                assertThat(listTopics(server, anonymous)).isEqualTo(Status.Code.UNAUTHENTICATED);
+                assertThat(listTopics(server, wrongPassword)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
-                assertNamesForgeNoLines(server, administrator);
+                assertNamesCannotInjectLines(server, administrator);
                 assertThat(reflect(server, administrator)).isEqualTo(Status.Code.OK);
-                assertThat(reflect(server, nobody)).isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
+                assertThat(reflect(server, anonymous)).isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
                 if (isFirst) {
                     assertThat(get(server, administrator, "/api/v1/topics/orders/partitions/0/messages/0")
                                     .body())
@@ -153,18 +153,18 @@ class SecureIT {
         String admin = basic(
                 "admin", Files.readString(administrator.secret().orElseThrow()).strip());
         List<String> invalid = List.of("Bearer mq_unknown", "Bearer a.b.c");
-        Login nobody = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
+        Login anonymous = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
 
-        AccessMatrix rest = new AccessMatrix(nobody.http(), server.httpUrl());
+        AccessMatrix rest = new AccessMatrix(anonymous.http(), server.httpUrl());
         List<String> operations =
                 AccessMatrix.operations(get(server, administrator, "/openapi").body());
         assertThat(operations).contains("POST /api/v1/topics");
         for (String operation : operations) {
-            rest.assertAnswers(operation, invalid, stranger, admin);
+            rest.assertPermissions(operation, invalid, stranger, admin);
         }
 
         change(server, administrator, "POST", "topics", "{'name':'orders'}");
-        ManagedChannel channel = nobody.channel(server.grpcAddress()).build();
+        ManagedChannel channel = anonymous.channel(server.grpcAddress()).build();
         try {
             new GrpcAccessMatrix(channel).assertAnswers(invalid, stranger, admin);
         } finally {
@@ -256,7 +256,7 @@ class SecureIT {
     }
 
     /** Asserts that a line break in a name cannot inject a response header, a log line or an audit row. */
-    private static void assertNamesForgeNoLines(ServerProcess server, Login login) throws Exception {
+    private static void assertNamesCannotInjectLines(ServerProcess server, Login login) throws Exception {
         URI user = URI.create(server.httpUrl() + "/api/v1/access/users/x%0D%0AForged:%20yes%1B");
         HttpResponse<String> refusal =
                 login.http().send(login.request(user).DELETE().build(), BodyHandlers.ofString());

@@ -43,7 +43,7 @@ final class Servers implements AutoCloseable {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
             Servers servers = joined(cluster, cluster.launch(0), shards);
-            servers.order("nodes/n2/drain");
+            servers.postClusterCommand("nodes/n2/drain");
             servers.awaitBalance();
             return servers;
         } catch (IOException | RuntimeException | AssertionError e) {
@@ -76,7 +76,7 @@ final class Servers implements AutoCloseable {
         }
         Servers servers =
                 new Servers(launched, List.of(cluster.options(0), cluster.options(1), cluster.options(2)), shards);
-        servers.order("upgrade");
+        servers.postClusterCommand("upgrade");
         return servers;
     }
 
@@ -84,17 +84,17 @@ final class Servers implements AutoCloseable {
         await().atMost(ClusterServers.SOON)
                 .during(Duration.ofSeconds(2))
                 .until(
-                        () -> List.of(led(0), led(1)),
+                        () -> List.of(shardsLedBy(0), shardsLedBy(1)),
                         led -> led.get(0) + led.get(1) == shards && Math.abs(led.get(0) - led.get(1)) <= 1);
     }
 
-    private void order(String path) {
+    private void postClusterCommand(String path) {
         await().atMost(ClusterServers.SOON)
                 .until(() -> rest(0).json("POST", "/api/v1/cluster/" + path, "").statusCode(), status -> status == 200);
     }
 
     /** Returns the number of shards that a node leads. */
-    private long led(int node) throws IOException, InterruptedException {
+    private long shardsLedBy(int node) throws IOException, InterruptedException {
         return Pattern.compile("\"leader\":\"n%d\"".formatted(node))
                 .matcher(rest(0).get("/api/v1/cluster").body())
                 .results()
@@ -148,7 +148,7 @@ final class Servers implements AutoCloseable {
     }
 
     /** Restarts a killed node, and waits until it leads its share of the shards. */
-    void startAgain(int node) throws IOException {
+    void restart(int node) throws IOException {
         processes.set(node, ServerProcess.launch(options.get(node)));
         ClusterServers.awaitMember(processes.get(node));
         clients.set(node, new TestClient(grpcAddress(node))).close();

@@ -84,7 +84,7 @@ class StopIT {
 
         stopUnderLoad(server);
         sentWhileStopped = send(producer, 10, 20);
-        startUnderAnEarlyClient();
+        startWhileClientPolls();
         log = server.errors().substring(earlierLogLength);
     }
 
@@ -102,7 +102,7 @@ class StopIT {
         }
     }
 
-    private void startUnderAnEarlyClient() throws IOException {
+    private void startWhileClientPolls() throws IOException {
         ServerProcess server = SharedServer.launch();
         rest = new RestClient("http://127.0.0.1:" + httpAddress.getPort());
         await().atMost(TIMEOUT)

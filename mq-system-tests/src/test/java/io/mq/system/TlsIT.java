@@ -56,7 +56,7 @@ class TlsIT {
         }
         files.certificate("alice", "ca", KEY, "extendedKeyUsage=clientAuth");
         files.certificate("stranger", "others", KEY, "extendedKeyUsage=clientAuth");
-        show("first.both");
+        installCertificate("first.both");
         server = ServerProcess.start(ServerOptions.in(directory.resolve("server"))
                 .with("mq.tls.certificate", files.file("shown").toString())
                 .with("mq.tls.client-authority", files.file("ca.pem").toString()));
@@ -70,7 +70,7 @@ class TlsIT {
     }
 
     /** Replaces the server's certificate atomically, as renewal tools do. */
-    private static void show(String name) throws IOException {
+    private static void installCertificate(String name) throws IOException {
         Files.copy(files.file(name), files.file("next"), StandardCopyOption.REPLACE_EXISTING);
         Files.move(files.file("next"), files.file("shown"), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -179,9 +179,9 @@ class TlsIT {
             await().atMost(RENEWAL)
                     .untilAsserted(() -> assertThat(curl("--cacert ca.pem").output())
                             .contains("mq.tls.certificate", "without its last line"));
-            assertShown("first");
-            show("second.both");
-            await().atMost(RENEWAL).untilAsserted(() -> assertShown("second"));
+            assertServesCertificate("first");
+            installCertificate("second.both");
+            await().atMost(RENEWAL).untilAsserted(() -> assertServesCertificate("second"));
 
             client.publish("t", "after");
             await().atMost(ClusterServers.SOON).until(() -> received.get() == 2 * STREAMS);
@@ -191,7 +191,7 @@ class TlsIT {
         }
     }
 
-    private static void assertShown(String name) throws IOException {
+    private static void assertServesCertificate(String name) throws IOException {
         for (String address : addresses()) {
             assertThat(openssl(address, "-alpn h2").output()).contains("subject=CN = " + name);
         }

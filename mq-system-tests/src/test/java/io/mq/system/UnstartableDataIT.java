@@ -29,7 +29,7 @@ class UnstartableDataIT {
 
     private ServerOptions unpack(String archive) throws IOException {
         ServerOptions options = ServerOptions.in(work);
-        DataArchive.unpack(KeptPromises.recordOf("0.3.0").resolve(archive), options.dataDirectory());
+        DataArchive.unpack(ReleaseCompatibility.recordOf("0.3.0").resolve(archive), options.dataDirectory());
         return options;
     }
 

@@ -64,8 +64,8 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
     @Override
     public void contextInitialized(ServletContextEvent event) {
-        exchanges = ExchangeFilter.putInto(
-                (Transport) askListener("getTransport"),
+        exchanges = ExchangeFilter.install(
+                (Transport) invokeOnListener("getTransport"),
                 broker.memory(),
                 configuration,
                 authenticator::authenticateEarly,
@@ -100,8 +100,8 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
 
     @Override
     public void closing() {
-        ShutdownHttpHandler answer = new ShutdownHttpHandler();
-        filters().forEach(filter -> filter.setHttpHandler(answer));
+        ShutdownHttpHandler handler = new ShutdownHttpHandler();
+        filters().forEach(filter -> filter.setHttpHandler(handler));
     }
 
     /**
@@ -109,15 +109,15 @@ public class HttpServerListener implements ServletContextListener, HttpMXBean {
      * fall back to plaintext.
      */
     private static void secure(ServerTls server) {
-        TlsFilter.putInto((TCPNIOTransport) askListener("getTransport"), server);
+        TlsFilter.install((TCPNIOTransport) invokeOnListener("getTransport"), server);
     }
 
     private static List<HttpServerFilter> filters() {
-        Collection<?> filters = (Collection<?>) askListener("getFilters", HttpServerFilter.class);
+        Collection<?> filters = (Collection<?>) invokeOnListener("getFilters", HttpServerFilter.class);
         return filters.stream().map(HttpServerFilter.class::cast).toList();
     }
 
-    private static Object askListener(String method, Object... arguments) {
+    private static Object invokeOnListener(String method, Object... arguments) {
         try {
             Object listener = call(service(CONFIG), "getNetworkListener", "http-listener");
             Object proxy = call(service(HTTP), "lookupNetworkProxy", listener);

@@ -63,7 +63,7 @@ public class OpenApiPage extends HttpServlet {
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String format = request.getParameter("format");
         if (format != null && !FORMATS.contains(format.toLowerCase(Locale.ROOT))) {
-            Problem.of(Field.invalid("format", "must be json or yaml, found " + Field.shown(format)))
+            Problem.of(Field.invalid("format", "must be json or yaml, found " + Field.quoted(format)))
                     .write(response);
             return;
         }

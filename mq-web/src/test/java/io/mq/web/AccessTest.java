@@ -75,7 +75,7 @@ class AccessTest {
         return AccessMatrix.operations(openApi).stream()
                 .map(operation -> dynamicTest(
                         operation,
-                        () -> matrix().assertAnswers(
+                        () -> matrix().assertPermissions(
                                         operation,
                                         List.of(
                                                 "Bearer mq_unknown",

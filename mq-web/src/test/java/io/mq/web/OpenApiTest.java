@@ -136,11 +136,11 @@ class OpenApiTest {
         Within within = parameter instanceof Parameter own && own.getType() == java.time.Duration.class
                 ? null
                 : parameter.getAnnotation(Within.class);
-        DefaultValue whereMissing = parameter.getAnnotation(DefaultValue.class);
+        DefaultValue defaultValue = parameter.getAnnotation(DefaultValue.class);
         return shown(
                 parameter.getAnnotation(QueryParam.class).value(),
                 parameter.isAnnotationPresent(Required.class),
-                whereMissing == null || whereMissing.value().isEmpty() ? null : whereMissing.value(),
+                defaultValue == null || defaultValue.value().isEmpty() ? null : defaultValue.value(),
                 within == null ? null : within.min(),
                 within == null || within.max() == Long.MAX_VALUE ? null : within.max());
     }
@@ -154,8 +154,8 @@ class OpenApiTest {
                 at(parameter, "schema", "maximum"));
     }
 
-    private static String shown(Object name, boolean isRequired, Object whereMissing, Object min, Object max) {
-        return "%s required %s, default %s, %s to %s".formatted(name, isRequired, whereMissing, min, max);
+    private static String shown(Object name, boolean isRequired, Object defaultValue, Object min, Object max) {
+        return "%s required %s, default %s, %s to %s".formatted(name, isRequired, defaultValue, min, max);
     }
 
     @Test
@@ -177,16 +177,16 @@ class OpenApiTest {
                     Type answer = method.getGenericReturnType() instanceof ParameterizedType later
                             ? later.getActualTypeArguments()[0]
                             : method.getGenericReturnType();
-                    assertAnswer(
+                    assertResponseSchema(
                             operation,
                             answer,
                             at(documented(operation), "responses", "200", "content", "application/json", "schema"));
                 }));
     }
 
-    private static void assertAnswer(String where, Type answer, Object schema) {
+    private static void assertResponseSchema(String where, Type answer, Object schema) {
         if (answer instanceof ParameterizedType list && list.getRawType() == List.class) {
-            assertAnswer(where, list.getActualTypeArguments()[0], at(schema, "items"));
+            assertResponseSchema(where, list.getActualTypeArguments()[0], at(schema, "items"));
         }
         if (answer instanceof Class<?> type && type.isRecord()) {
             assertThat(((Map<?, ?>) at(schema, "properties")).keySet())
@@ -195,7 +195,7 @@ class OpenApiTest {
                             .map(RecordComponent::getName)
                             .collect(Collectors.toSet()));
             for (RecordComponent component : type.getRecordComponents()) {
-                assertAnswer(
+                assertResponseSchema(
                         where + " " + component.getName(),
                         component.getGenericType(),
                         at(schema, "properties", component.getName()));

@@ -107,8 +107,8 @@ public abstract class RequestsContract {
     }
 
     private void assertStatus(int status, Row row) throws IOException {
-        Answer answer = send(row);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+        Answer response = send(row);
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
     }
 
     /** Returns all state that a request could change. */
@@ -121,16 +121,16 @@ public abstract class RequestsContract {
     }
 
     private Stream<DynamicTest> tests(Row... rows) {
-        return Stream.of(rows).map(row -> DynamicTest.dynamicTest(row.name(), () -> assertAnswered(row)));
+        return Stream.of(rows).map(row -> DynamicTest.dynamicTest(row.name(), () -> assertResponse(row)));
     }
 
-    private void assertAnswered(Row row) throws IOException {
+    private void assertResponse(Row row) throws IOException {
         String before = state();
-        Answer answer = send(row);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(row.status);
-        assertThat(row.parts).allSatisfy(part -> assertThat(answer.body()).contains(part));
+        Answer response = send(row);
+        assertThat(response.status()).as(response.body()).isEqualTo(row.status);
+        assertThat(row.parts).allSatisfy(part -> assertThat(response.body()).contains(part));
         if (row.status >= 400) {
-            assertThat(answer.headers()).containsEntry("content-type", "application/problem+json");
+            assertThat(response.headers()).containsEntry("content-type", "application/problem+json");
             assertThat(state()).isEqualTo(before);
         }
     }
@@ -521,10 +521,10 @@ public abstract class RequestsContract {
                 ""
             })
     void acceptHeaderVariantsAllYieldUtf8Json(String accept) throws IOException {
-        Answer answer = send(get(TOPIC, 200).with("Accept: " + accept));
+        Answer response = send(get(TOPIC, 200).with("Accept: " + accept));
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.headers()).containsEntry("content-type", "application/json");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.headers()).containsEntry("content-type", "application/json");
     }
 
     @ParameterizedTest
@@ -539,10 +539,10 @@ public abstract class RequestsContract {
                 "*/* | text/plain"
             })
     void metricsFormatFollowsAcceptHeader(String accept, String type) throws IOException {
-        Answer answer = send(get("/metrics", 200).with("Accept: " + accept));
+        Answer response = send(get("/metrics", 200).with("Accept: " + accept));
 
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.headers().get("content-type")).startsWith(type);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.headers().get("content-type")).startsWith(type);
     }
 
     /** Apache HttpClient sends this Upgrade header by default. RFC 9110, 7.8, lets servers ignore it. */
@@ -552,17 +552,17 @@ public abstract class RequestsContract {
 
         assertStatus(200, get(TOPIC, 200).with(offer));
         assertStatus(404, row("DELETE", "/api/v1/groups/nobody", "", 404).with(offer));
-        assertAnswered(post(MESSAGES, "Hi", 400, "Upgrade is not supported together with a body")
+        assertResponse(post(MESSAGES, "Hi", 400, "Upgrade is not supported together with a body")
                 .with(offer));
     }
 
     @Test
     void unsupportedMethodGetsAnAllowHeader() throws IOException {
-        Answer answer = send(row("DELETE", "/api/v1/topics", "", 405));
+        Answer response = send(row("DELETE", "/api/v1/topics", "", 405));
 
-        assertThat(answer.status()).isEqualTo(405);
-        assertThat(answer.headers()).containsEntry("content-type", "application/problem+json");
-        assertThat(answer.headers().get("allow").split(", *"))
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.headers()).containsEntry("content-type", "application/problem+json");
+        assertThat(response.headers().get("allow").split(", *"))
                 .contains("GET", "POST")
                 .doesNotContain("DELETE");
     }

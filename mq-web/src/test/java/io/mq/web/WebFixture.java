@@ -158,7 +158,7 @@ public final class WebFixture implements AutoCloseable {
         server.start();
         // Use a long timeout, so that requests wait until the test elects a leader.
         leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));
-        exchanges = ExchangeFilter.putInto(
+        exchanges = ExchangeFilter.install(
                 listener.getTransport(),
                 broker.memory(),
                 configuration,

@@ -32,7 +32,7 @@ public record Comparison(Side measured, Side reference, Consumer<String> progres
         }
 
         /** Returns both medians and their ratio as named results. */
-        public Map<String, Object> figures() {
+        public Map<String, Object> toResults() {
             return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", ratio()));
         }
     }

@@ -36,7 +36,7 @@ public final class DeliveryCommand implements Callable<Integer> {
     private static final int GROUPS = 2;
     private static final int FULL_BATCH_BYTES = 512 << 10;
     private static final int SMALL_BATCH_BYTES = 1 << 10;
-    private static final Duration TURN = Duration.ofSeconds(1);
+    private static final Duration MEASUREMENT_TIME = Duration.ofSeconds(1);
 
     /** The number of discarded rounds that let the JIT of both servers warm up. */
     private static final int WARM_UP_ROUNDS = 5;
@@ -86,7 +86,7 @@ public final class DeliveryCommand implements Callable<Integer> {
         }
         return new Comparison(ours, theirs, output.progress(System.out))
                 .run(isQuick ? 2 : rounds)
-                .figures();
+                .toResults();
     }
 
     private Side side(String name, RestartableServer server, int batchBytes) {
@@ -101,7 +101,7 @@ public final class DeliveryCommand implements Callable<Integer> {
             long start = System.nanoTime();
             do {
                 rates.add(backlog.deliver(GROUPS));
-            } while (System.nanoTime() - start < TURN.toNanos());
+            } while (System.nanoTime() - start < MEASUREMENT_TIME.toNanos());
             return Median.of(rates);
         });
     }

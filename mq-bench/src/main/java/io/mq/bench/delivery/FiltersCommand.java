@@ -72,6 +72,6 @@ public final class FiltersCommand implements Callable<Integer> {
         Side unfiltered = new Side("no filter", () -> backlog.deliver(1));
         return new Comparison(filtered, unfiltered, output.progress(System.out))
                 .run(rounds)
-                .figures();
+                .toResults();
     }
 }

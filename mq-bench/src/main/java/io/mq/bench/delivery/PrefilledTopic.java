@@ -32,7 +32,7 @@ public final class PrefilledTopic {
      * The number of groups created so far. Each read uses a new group, because a new group starts at the beginning of
      * the topic.
      */
-    private int groupsMade;
+    private int groupsCreated;
 
     /** A filter that matches one in every {@code oneIn} messages. */
     record Selection(String filter, int oneIn) {
@@ -82,7 +82,7 @@ public final class PrefilledTopic {
         try {
             List<CompletableFuture<Void>> reading = new ArrayList<>();
             for (int i = 0; i < groups; i++) {
-                int number = groupsMade++;
+                int number = groupsCreated++;
                 reading.add(CompletableFuture.runAsync(() -> read(number, selection), threads));
             }
             reading.forEach(CompletableFuture::join);

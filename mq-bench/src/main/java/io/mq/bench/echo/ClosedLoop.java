@@ -14,7 +14,7 @@ abstract class ClosedLoop {
 
     private static final long POLL_MILLIS = 10;
 
-    private final LongAdder answers = new LongAdder();
+    private final LongAdder responses = new LongAdder();
     private final Semaphore ended = new Semaphore(0);
     private volatile boolean isOver;
     private volatile Throwable failure;
@@ -35,7 +35,7 @@ abstract class ClosedLoop {
         while (!isEnough.getAsBoolean() && failure == null) {
             sleepBriefly();
         }
-        double rate = answers.sum() / ((System.nanoTime() - start) / 1e9);
+        double rate = responses.sum() / ((System.nanoTime() - start) / 1e9);
         isOver = true;
         ended.acquireUninterruptibly(calls);
         if (failure != null) {
@@ -57,8 +57,8 @@ abstract class ClosedLoop {
         return isOver;
     }
 
-    final void answered() {
-        answers.increment();
+    final void countResponse() {
+        responses.increment();
     }
 
     /** Stops the loop with a failure. Each call must still report its end through {@link #ended}. */

@@ -75,7 +75,7 @@ abstract class EchoCommand implements Callable<Integer> {
         try (Target target = server.open()) {
             ManagedChannel channel = target.endpoint().connect();
             try {
-                report(compare(channel), target.memoryFigures());
+                report(compare(channel), target.memoryStatistics());
             } finally {
                 channel.shutdownNow();
             }

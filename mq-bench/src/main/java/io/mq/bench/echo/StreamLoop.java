@@ -56,9 +56,9 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
     }
 
     @Override
-    public void onNext(A answer) {
+    public void onNext(A response) {
         if (isOpen) {
-            take(answer);
+            take(response);
         }
         isOpen = true;
         while (unanswered < inFlight && !isOver()) {
@@ -70,13 +70,13 @@ final class StreamLoop<Q, A> extends ClosedLoop implements StreamObserver<A> {
         }
     }
 
-    private void take(A answer) {
-        for (boolean hasSucceeded : outcomes.apply(answer)) {
+    private void take(A response) {
+        for (boolean hasSucceeded : outcomes.apply(response)) {
             unanswered--;
             if (hasSucceeded) {
-                answered();
+                countResponse();
             } else {
-                failed(new IOException("refused: " + answer));
+                failed(new IOException("refused: " + response));
             }
         }
     }

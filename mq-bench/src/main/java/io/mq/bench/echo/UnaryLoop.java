@@ -36,8 +36,8 @@ final class UnaryLoop<Q, A> extends ClosedLoop {
     private final class ResponseObserver implements StreamObserver<A> {
 
         @Override
-        public void onNext(A answer) {
-            answered();
+        public void onNext(A response) {
+            countResponse();
         }
 
         @Override

@@ -107,7 +107,7 @@ public final class ClustersCommand implements Callable<Integer> {
                         new Side("reference", () -> measurement.of(reference)),
                         line -> {})
                 .run(rounds)
-                .figures();
+                .toResults();
     }
 
     private static <T> Map<String, Object> beside(List<T> measured, List<T> reference, Function<T, Double> figure) {
@@ -117,7 +117,7 @@ public final class ClustersCommand implements Callable<Integer> {
     }
 
     private static Map<String, Object> beside(double measured, double reference) {
-        return new Medians(measured, reference).figures();
+        return new Medians(measured, reference).toResults();
     }
 
     private static double p99(DeliveringCluster cluster) throws IOException, InterruptedException {

@@ -98,8 +98,8 @@ final class DeliveringCluster implements Closeable {
      * first call is the warm-up.
      */
     double deliver(int groups) throws IOException {
-        boolean isFirstThatCounts = isWarm && before.isEmpty();
-        before = isFirstThatCounts ? total() : before;
+        boolean isFirstAfterWarmUp = isWarm && before.isEmpty();
+        before = isFirstAfterWarmUp ? total() : before;
         isWarm = true;
         return backlog.deliver(groups);
     }

@@ -40,8 +40,8 @@ public final class MembersCommand implements Callable<Integer> {
      */
     private static final int MEMBERS_PER_CLIENT = 250;
 
-    private static final int ASKED_AT_ONCE = 100;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
+    private static final int CONCURRENT_REQUESTS = 100;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Option(
@@ -80,12 +80,12 @@ public final class MembersCommand implements Callable<Integer> {
                 cluster.publish(DeliveringCluster.PARTITIONS, 1);
                 results.put("rss_mib_max_without", cluster.residentMegabytesMax());
                 join(cluster);
-                awaitSettled();
-                results.put("looking_alone_ms", awaitSettled());
+                awaitRebalanced();
+                results.put("looking_alone_ms", awaitRebalanced());
                 results.put("rss_mib_max", cluster.residentMegabytesMax());
                 assignments.set(0);
                 cluster.killLeader();
-                results.put("settled_after_ms", awaitSettled());
+                results.put("settled_after_ms", awaitRebalanced());
                 results.put("partitions_assigned_anew", assignments.get());
                 results.put("rss_mib_max_after", cluster.residentMegabytesMax());
             } finally {
@@ -120,28 +120,28 @@ public final class MembersCommand implements Callable<Integer> {
     }
 
     /** Waits until every group has all its members and a balanced assignment, and returns the elapsed milliseconds. */
-    private long awaitSettled() throws TimeoutException {
+    private long awaitRebalanced() throws TimeoutException {
         long start = System.nanoTime();
-        Deque<String> unsettled = IntStream.range(0, groups)
+        Deque<String> rebalancing = IntStream.range(0, groups)
                 .mapToObj(MembersCommand::name)
                 .collect(Collectors.toCollection(ArrayDeque::new));
-        while (!unsettled.isEmpty()) {
+        while (!rebalancing.isEmpty()) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new TimeoutException(
-                        "%d groups are still rebalancing after %s".formatted(unsettled.size(), TIMEOUT));
+                        "%d groups are still rebalancing after %s".formatted(rebalancing.size(), TIMEOUT));
             }
-            Map<String, CompletableFuture<Boolean>> looks = Stream.generate(unsettled::poll)
-                    .limit(Math.min(ASKED_AT_ONCE, unsettled.size()))
-                    .collect(Collectors.toMap(group -> group, this::isSettled));
-            looks.values().removeIf(CompletableFuture::join);
-            if (unsettled.addAll(looks.keySet())) {
-                LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            Map<String, CompletableFuture<Boolean>> checks = Stream.generate(rebalancing::poll)
+                    .limit(Math.min(CONCURRENT_REQUESTS, rebalancing.size()))
+                    .collect(Collectors.toMap(group -> group, this::isRebalanced));
+            checks.values().removeIf(CompletableFuture::join);
+            if (rebalancing.addAll(checks.keySet())) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         }
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     }
 
-    private CompletableFuture<Boolean> isSettled(String group) {
+    private CompletableFuture<Boolean> isRebalanced(String group) {
         return clients.get(0)
                 .admin()
                 .describeGroup(group)

@@ -61,7 +61,7 @@ public final class LatencyCommand implements Callable<Integer> {
         try (Target target = server.open();
                 PacedTraffic traffic = new PacedTraffic(target.endpoint(), TOPIC, rate, bytes)) {
             traffic.warmUp(Duration.ofSeconds(warmUpSeconds));
-            report(traffic.measure(Duration.ofSeconds(seconds)), target.memoryFigures());
+            report(traffic.measure(Duration.ofSeconds(seconds)), target.memoryStatistics());
         }
         return 0;
     }

@@ -38,7 +38,7 @@ public final class PacedTraffic implements Closeable {
     private final MessageQueueServiceStub publisher;
 
     /** The histograms of the current measurement, or null between measurements. */
-    private volatile Latencies present;
+    private volatile Latencies current;
 
     private volatile boolean isClosing;
     private volatile Throwable failure;
@@ -83,9 +83,9 @@ public final class PacedTraffic implements Closeable {
      */
     public Latencies measure(Duration duration) throws IOException {
         Latencies latencies = new Latencies();
-        present = latencies;
+        current = latencies;
         publish(duration);
-        present = null;
+        current = null;
         return latencies;
     }
 
@@ -137,7 +137,7 @@ public final class PacedTraffic implements Closeable {
 
         @Override
         public void onNext(PublishResponse response) {
-            Latencies latencies = present;
+            Latencies latencies = current;
             if (latencies != null) {
                 record(latencies.acknowledged(), due);
             }
@@ -156,7 +156,7 @@ public final class PacedTraffic implements Closeable {
 
         @Override
         public void onNext(Message message) {
-            Latencies latencies = present;
+            Latencies latencies = current;
             if (latencies != null) {
                 record(
                         latencies.delivered(),

@@ -41,12 +41,12 @@ final class ConsumerLoad implements Closeable {
                 for (ConsumedBatch batch : consumer.pollBatches(POLL)) {
                     long due = 0;
                     for (ConsumedMessage message : batch) {
-                        long its = message.payload().getLong(0);
+                        long timestamp = message.payload().getLong(0);
                         // A producer without a rate limit gives many consecutive messages the same timestamp. Record
                         // the latency only for the first of them.
-                        if (its != due) {
-                            due = its;
-                            delivered.took(due);
+                        if (timestamp != due) {
+                            due = timestamp;
+                            delivered.recordLatency(due);
                         }
                     }
                     delivered.count(batch.count());

@@ -28,7 +28,7 @@ abstract class LoadCommand implements Callable<Integer> {
     public final Integer call() throws Exception {
         try (Target target = server.open()) {
             Map<String, Object> results = new LinkedHashMap<>(run(new LoadRun(target.endpoint(), load)));
-            results.putAll(target.memoryFigures());
+            results.putAll(target.memoryStatistics());
             output.print(results, System.out);
         }
         return 0;

@@ -38,7 +38,7 @@ final class Meter {
     }
 
     /** @param sinceNanos the message's scheduled send time, from {@link System#nanoTime} */
-    void took(long sinceNanos) {
+    void recordLatency(long sinceNanos) {
         if (isRunning) {
             nanos.recordValue(Math.max(0, System.nanoTime() - sinceNanos));
         }

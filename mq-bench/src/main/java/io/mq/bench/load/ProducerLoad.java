@@ -89,7 +89,7 @@ final class ProducerLoad implements Closeable {
             }
             acknowledged.count(1);
             if (isTimed) {
-                acknowledged.took(due);
+                acknowledged.recordLatency(due);
             }
         });
     }

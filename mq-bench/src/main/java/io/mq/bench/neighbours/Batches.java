@@ -15,11 +15,11 @@ final class Batches {
     private Batches() {}
 
     /** Creates a valid batch with one message of the given size. */
-    static RecordBatch sound(int bytes) {
+    static RecordBatch valid(int bytes) {
         return SingleMessage.batch(ByteString.copyFrom(new byte[bytes]));
     }
 
-    private static RecordBatch sealed(RecordBatch.Builder batch) {
+    private static RecordBatch withChecksum(RecordBatch.Builder batch) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(3 * Integer.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -36,20 +36,20 @@ final class Batches {
      * checksum, but are invalid in another way.
      */
     static List<RecordBatch> damaged(int bytes) {
-        RecordBatch sound = sound(bytes);
+        RecordBatch valid = valid(bytes);
         return List.of(
-                sound.toBuilder().setRecordsCrc(sound.getRecordsCrc() ^ 1).build(),
-                changed(sound, batch -> batch.setMagic(batch.getMagic() + (1 << 24))),
-                changed(sound, batch -> batch.setCount(2)),
-                changed(sound, batch -> batch.setCount(-1)),
-                changed(sound, batch -> batch.setAttributes(7)),
-                changed(sound, batch -> batch.setAttributes(1).setUncompressedSize(Integer.MAX_VALUE)),
-                changed(sound, batch -> batch.setRecords(batch.getRecords().substring(1))));
+                valid.toBuilder().setRecordsCrc(valid.getRecordsCrc() ^ 1).build(),
+                changed(valid, batch -> batch.setMagic(batch.getMagic() + (1 << 24))),
+                changed(valid, batch -> batch.setCount(2)),
+                changed(valid, batch -> batch.setCount(-1)),
+                changed(valid, batch -> batch.setAttributes(7)),
+                changed(valid, batch -> batch.setAttributes(1).setUncompressedSize(Integer.MAX_VALUE)),
+                changed(valid, batch -> batch.setRecords(batch.getRecords().substring(1))));
     }
 
-    private static RecordBatch changed(RecordBatch sound, Consumer<RecordBatch.Builder> change) {
-        RecordBatch.Builder changed = sound.toBuilder();
+    private static RecordBatch changed(RecordBatch valid, Consumer<RecordBatch.Builder> change) {
+        RecordBatch.Builder changed = valid.toBuilder();
         change.accept(changed);
-        return sealed(changed);
+        return withChecksum(changed);
     }
 }

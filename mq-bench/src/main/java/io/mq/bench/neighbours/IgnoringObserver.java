@@ -6,7 +6,7 @@ import io.grpc.stub.StreamObserver;
 class IgnoringObserver<T> implements StreamObserver<T> {
 
     @Override
-    public void onNext(T answer) {}
+    public void onNext(T response) {}
 
     @Override
     public void onError(Throwable end) {}

@@ -21,14 +21,14 @@ enum Neighbour {
     WRONG_PASSWORDS("wrong-passwords", "100,000 calls a minute, each with another wrong password", WrongPasswords::new);
 
     private final String label;
-    private final String what;
+    private final String description;
 
     @SuppressWarnings("ImmutableEnumChecker") // The connectors are stateless constructor references.
     private final Function<Endpoint, BadNeighbour> connector;
 
-    Neighbour(String label, String what, Function<Endpoint, BadNeighbour> connector) {
+    Neighbour(String label, String description, Function<Endpoint, BadNeighbour> connector) {
         this.label = label;
-        this.what = what;
+        this.description = description;
         this.connector = connector;
     }
 
@@ -43,8 +43,8 @@ enum Neighbour {
                 .findFirst();
     }
 
-    String what() {
-        return what;
+    String description() {
+        return description;
     }
 
     /** Creates and connects the client. It does not misbehave until {@link BadNeighbour#begin} is called. */

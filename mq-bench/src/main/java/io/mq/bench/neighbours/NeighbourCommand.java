@@ -47,12 +47,12 @@ final class NeighbourCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (BadNeighbour connected = neighbour.connect(new Endpoint(address, login.login()))) {
-            obey(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.out, connected);
+            runCommands(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.out, connected);
         }
         return 0;
     }
 
-    static void obey(BufferedReader in, PrintStream out, BadNeighbour neighbour) throws IOException {
+    static void runCommands(BufferedReader in, PrintStream out, BadNeighbour neighbour) throws IOException {
         out.println(READY);
         if (!BEGIN.equals(in.readLine())) {
             return;

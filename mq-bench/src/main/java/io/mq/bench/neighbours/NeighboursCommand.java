@@ -89,7 +89,7 @@ public final class NeighboursCommand implements Callable<Integer> {
                 System.err.printf("round %d of %d%n", round, rounds);
                 add(Effect.ALONE, 0, measure(traffic));
                 for (Neighbour neighbour : only) {
-                    measureBeside(neighbour, target.endpoint(), traffic);
+                    measureWith(neighbour, target.endpoint(), traffic);
                 }
             }
         }
@@ -98,8 +98,8 @@ public final class NeighboursCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void measureBeside(Neighbour neighbour, Endpoint server, PacedTraffic traffic) throws IOException {
-        System.err.printf("  %s: %s%n", neighbour.label(), neighbour.what());
+    private void measureWith(Neighbour neighbour, Endpoint server, PacedTraffic traffic) throws IOException {
+        System.err.printf("  %s: %s%n", neighbour.label(), neighbour.description());
         try (NeighbourProcess process = NeighbourProcess.launch(neighbour, server)) {
             traffic.warmUp(SETTLING);
             process.begin();

@@ -62,7 +62,7 @@ final class NonReadingConsumers implements BadNeighbour {
     private static void store(MessageQueueServiceBlockingStub calls) {
         PublishBatchRequest request = PublishBatchRequest.newBuilder()
                 .setTopic(TOPIC)
-                .setBatch(Batches.sound(BATCH_BYTES))
+                .setBatch(Batches.valid(BATCH_BYTES))
                 .build();
         for (int i = 0; i < STORED_BATCHES; i++) {
             calls.publishBatch(request);

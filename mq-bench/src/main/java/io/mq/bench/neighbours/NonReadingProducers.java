@@ -34,7 +34,7 @@ final class NonReadingProducers implements BadNeighbour {
             .build();
 
     private static final PublishStreamRequest FRAME = PublishStreamRequest.newBuilder()
-            .setFrame(PublishFrame.newBuilder().setBatch(Batches.sound(PAYLOAD_BYTES)))
+            .setFrame(PublishFrame.newBuilder().setBatch(Batches.valid(PAYLOAD_BYTES)))
             .build();
 
     private final LongAdder frames = new LongAdder();

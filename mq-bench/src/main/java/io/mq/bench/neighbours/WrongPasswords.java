@@ -27,13 +27,13 @@ final class WrongPasswords extends PacedNeighbour {
     private static final int OPEN_MAX = 5_000;
 
     private final Semaphore permits = new Semaphore(OPEN_MAX);
-    private final AtomicLong guesses = new AtomicLong();
+    private final AtomicLong loginAttempts = new AtomicLong();
 
     WrongPasswords(Endpoint server) {
-        super(server, TOPIC, PER_SECOND, asNobody(server));
+        super(server, TOPIC, PER_SECOND, withoutCredentials(server));
     }
 
-    private static Endpoint asNobody(Endpoint server) {
+    private static Endpoint withoutCredentials(Endpoint server) {
         return new Endpoint(
                 server.address(), new Login(server.login().authorities(), Optional.empty(), Optional.empty()));
     }
@@ -43,7 +43,7 @@ final class WrongPasswords extends PacedNeighbour {
         if (!permits.tryAcquire()) {
             return;
         }
-        byte[] guess = ("admin:guess-" + guesses.incrementAndGet()).getBytes(StandardCharsets.UTF_8);
+        byte[] guess = ("admin:guess-" + loginAttempts.incrementAndGet()).getBytes(StandardCharsets.UTF_8);
         Metadata headers = new Metadata();
         headers.put(AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(guess));
         calls().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
@@ -58,6 +58,6 @@ final class WrongPasswords extends PacedNeighbour {
     /** Returns the number of login attempts made, which shows how much the server throttled this client. */
     @Override
     public long acts() {
-        return guesses.get();
+        return loginAttempts.get();
     }
 }

@@ -12,7 +12,7 @@ public final class Json {
     /** @param results the results in output order; each value is a number, a string without quotes, or a nested map */
     public static String of(Map<?, ?> results) {
         return results.entrySet().stream()
-                .map(figure -> "\"%s\": %s".formatted(figure.getKey(), value(figure.getValue())))
+                .map(entry -> "\"%s\": %s".formatted(entry.getKey(), value(entry.getValue())))
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 

@@ -47,7 +47,7 @@ public final class OutputMixin {
             int width = Math.max(
                     NAME_CHARS,
                     flat.keySet().stream().mapToInt(String::length).max().orElse(0));
-            flat.forEach((name, value) -> out.printf("%-" + width + "s %16s%n", name, people(value)));
+            flat.forEach((name, value) -> out.printf("%-" + width + "s %16s%n", name, humanReadable(value)));
         }
     }
 
@@ -61,7 +61,7 @@ public final class OutputMixin {
         });
     }
 
-    private static String people(Object value) {
+    private static String humanReadable(Object value) {
         if (value instanceof Double number) {
             return "%,.3f".formatted(number);
         }

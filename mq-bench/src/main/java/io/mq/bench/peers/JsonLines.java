@@ -46,14 +46,14 @@ final class JsonLines {
 
     private static String figures(Results results, Workload workload, Peer broker) {
         Measure measure = workload.measure();
-        if (measure.figures().size() == 1) {
+        if (measure.statisticNames().size() == 1) {
             return "";
         }
-        return ", \"figure\": \"%s\"".formatted(measure.figures().get(measure.main()))
-                + IntStream.range(0, measure.figures().size())
+        return ", \"figure\": \"%s\"".formatted(measure.statisticNames().get(measure.main()))
+                + IntStream.range(0, measure.statisticNames().size())
                         .mapToObj(figure -> ", \"%s\": %s"
                                 .formatted(
-                                        measure.figures().get(figure),
+                                        measure.statisticNames().get(figure),
                                         number(results.median(workload, broker.name(), figure))))
                         .collect(Collectors.joining());
     }

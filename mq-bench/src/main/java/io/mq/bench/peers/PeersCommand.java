@@ -59,7 +59,7 @@ public final class PeersCommand extends SideBySideCommand {
 
     @Override
     List<Workload> workloads(Topology topology) {
-        return workloads.isEmpty() ? Workload.usual(topology) : workloads;
+        return workloads.isEmpty() ? Workload.defaults(topology) : workloads;
     }
 
     @Override

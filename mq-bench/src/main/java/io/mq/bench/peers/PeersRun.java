@@ -28,20 +28,20 @@ final class PeersRun {
     Results run() throws IOException {
         for (int run = 1; run <= plan.runs(); run++) {
             for (Peer broker : plan.brokers()) {
-                turn("run %d of %d, %s".formatted(run, plan.runs(), broker.name()), broker);
+                measureBroker("run %d of %d, %s".formatted(run, plan.runs(), broker.name()), broker);
             }
         }
         return results;
     }
 
-    private void turn(String title, Peer broker) throws IOException {
+    private void measureBroker(String title, Peer broker) throws IOException {
         progress.show(title + ": starting");
         Path directory =
-                cleanup.own(() -> BrokerRunDirectory.create(plan.directory())).path();
+                cleanup.register(() -> BrokerRunDirectory.create(plan.directory())).path();
         RunningBroker running = broker.start(directory, plan.topology(), cleanup);
         BrokerMemory memory = BrokerMemory.of(running.pids());
         progress.show(title + ": warming up");
-        LoadProcess load = cleanup.own(() -> LoadProcess.launch(broker, running.addresses(), plan));
+        LoadProcess load = cleanup.register(() -> LoadProcess.launch(broker, running.addresses(), plan));
         Consumer<Workload> started = workload -> {
             memory.resetPeak();
             progress.show(title + ": " + workload.label());

@@ -40,7 +40,7 @@ final class Progress {
         Measure measure = workload.measure();
         StringBuilder line = new StringBuilder("%-26s %-14s".formatted(title, workload.label()));
         for (int i = 0; i < results.size(); i++) {
-            String name = measure.figures().get(i);
+            String name = measure.statisticNames().get(i);
             line.append(name.isEmpty() ? "" : " " + name).append(' ').append(measure.format(results.get(i)));
         }
         System.out.println(line.append(' ').append(measure.unit()));

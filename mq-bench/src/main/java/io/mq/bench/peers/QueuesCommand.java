@@ -33,7 +33,7 @@ public final class QueuesCommand extends SideBySideCommand {
             converter = PeersCommand.ToWorkload.class,
             description = "Workloads to run: acks-1, acks-10, acks-100, queue-e2e-500. Default: all.")
     private List<Workload> workloads =
-            Stream.of(Workload.values()).filter(Workload::isOfQueue).toList();
+            Stream.of(Workload.values()).filter(Workload::needsQueueClient).toList();
 
     @Option(
             names = "--peers",

@@ -26,8 +26,8 @@ final class ResultTable {
         table.append("%n".formatted());
         for (Workload workload : results.workloads()) {
             Measure measure = workload.measure();
-            for (int figure = 0; figure < measure.figures().size(); figure++) {
-                table.append(row(results, names, workload, figure));
+            for (int statistic = 0; statistic < measure.statisticNames().size(); statistic++) {
+                table.append(row(results, names, workload, statistic));
             }
         }
         table.append("More messages/s are better, and so are fewer ms.%n".formatted());
@@ -55,14 +55,14 @@ final class ResultTable {
         return head.append("%n".formatted()).append(rows).toString();
     }
 
-    private static String row(Results results, List<String> names, Workload workload, int figure) {
+    private static String row(Results results, List<String> names, Workload workload, int statistic) {
         Measure measure = workload.measure();
-        String label = "%s %s".formatted(workload.label(), measure.figures().get(figure));
+        String label = "%s %s".formatted(workload.label(), measure.statisticNames().get(statistic));
         StringBuilder row = new StringBuilder(LABEL.formatted(label.strip() + ", " + measure.unit()));
-        names.forEach(name -> row.append(CELL.formatted(measure.format(results.median(workload, name, figure)))));
+        names.forEach(name -> row.append(CELL.formatted(measure.format(results.median(workload, name, statistic)))));
         others(names)
                 .forEach(name -> row.append(
-                        CELL.formatted("%.2f".formatted(results.ratio(workload, names.get(0), name, figure)))));
+                        CELL.formatted("%.2f".formatted(results.ratio(workload, names.get(0), name, statistic)))));
         return row.append("%n".formatted()).toString();
     }
 

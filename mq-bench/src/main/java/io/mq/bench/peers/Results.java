@@ -38,15 +38,15 @@ final class Results {
         return runs.keySet();
     }
 
-    /** @param figure an index into {@code workload.measure().figures()} */
-    double median(Workload workload, String broker, int figure) {
+    /** @param statistic an index into {@code workload.measure().figures()} */
+    double median(Workload workload, String broker, int statistic) {
         return Median.of(runs.get(workload).get(broker).stream()
-                .map(results -> results.get(figure))
+                .map(results -> results.get(statistic))
                 .toList());
     }
 
     /** Returns the median of {@code broker} divided by the median of {@code other}. */
-    double ratio(Workload workload, String broker, String other, int figure) {
-        return median(workload, broker, figure) / median(workload, other, figure);
+    double ratio(Workload workload, String broker, String other, int statistic) {
+        return median(workload, broker, statistic) / median(workload, other, statistic);
     }
 }

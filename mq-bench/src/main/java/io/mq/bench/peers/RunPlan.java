@@ -26,10 +26,10 @@ record RunPlan(
         Path directory) {
 
     boolean hasQueues() {
-        return workloads.stream().anyMatch(Workload::isOfQueue);
+        return workloads.stream().anyMatch(Workload::needsQueueClient);
     }
 
-    MeasurementBudget effort() {
+    MeasurementBudget budget() {
         return MeasurementBudget.of(isQuick, topology.nodes());
     }
 }

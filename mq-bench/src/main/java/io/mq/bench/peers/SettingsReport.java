@@ -39,7 +39,7 @@ final class SettingsReport {
 
     private static Map<String, String> settings(Peer broker, RunPlan plan) {
         Map<String, String> settings = new LinkedHashMap<>(broker.settings(plan.topology()));
-        if (plan.workloads().stream().allMatch(Workload::isOfQueue)) {
+        if (plan.workloads().stream().allMatch(Workload::needsQueueClient)) {
             settings.keySet().removeIf(subject -> !subject.startsWith("server"));
         }
         if (plan.hasQueues()) {
@@ -74,7 +74,7 @@ final class SettingsReport {
     }
 
     private static String runs(RunPlan plan) {
-        MeasurementBudget budget = plan.effort();
+        MeasurementBudget budget = plan.budget();
         return "%d; after a start and %d s of warm-up each workload %d s after %d s of its own; consumers read %,d messages of 100 B and %,d of 1 KiB, again and again"
                 .formatted(
                         plan.runs(),

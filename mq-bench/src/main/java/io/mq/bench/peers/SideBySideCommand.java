@@ -68,7 +68,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         requireWritableChart();
         Path existing = existingDirectory();
         Topology topology = isCluster ? Topology.CLUSTER : Topology.ALONE;
-        List<Peer> brokers = present(workloads(topology).stream().anyMatch(Workload::isOfQueue), comments);
+        List<Peer> brokers = availableBrokers(workloads(topology).stream().anyMatch(Workload::needsQueueClient), comments);
         RunPlan plan = new RunPlan(
                 runs(isQuick), brokers, topology, workloads(topology), isQuick, tuning.arguments(), existing);
         SettingsReport.print(plan, comments);
@@ -135,14 +135,14 @@ abstract class SideBySideCommand implements Callable<Integer> {
         }
     }
 
-    private List<Peer> present(boolean needsQueues, PrintStream comments) {
+    private List<Peer> availableBrokers(boolean needsQueues, PrintStream comments) {
         List<Peer> present = new ArrayList<>(List.of(Peers.MQ));
         List<Peer> tuned = tuning.peers();
         for (String name : peers()) {
             Peer peer = Peers.find(name, tuned).orElseThrow();
             Optional<String> absence = needsQueues && peer.queueSettings().isEmpty()
                     ? Optional.of("this program has no queue workers for it")
-                    : peer.absence();
+                    : peer.unavailableReason();
             if (absence.isEmpty()) {
                 present.add(peer);
             } else {

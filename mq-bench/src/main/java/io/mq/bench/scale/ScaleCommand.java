@@ -108,7 +108,7 @@ public final class ScaleCommand implements Callable<Integer> {
             Map<String, Object> ofSubscriptions = ofSubscriptions(target);
             ofSubscriptions.putAll(memory);
             results.put("subscriptions", ofSubscriptions);
-            results.putAll(target.memoryFigures());
+            results.putAll(target.memoryStatistics());
         }
         output.print(results, System.out);
         return 0;

@@ -23,12 +23,12 @@ public record MetricsPage(String text) {
     public static MetricsPage read(String httpUrl, Login login) throws IOException {
         URI uri = URI.create(httpUrl + "/metrics");
         try {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     login.http().send(login.request(uri).timeout(TIMEOUT).build(), BodyHandlers.ofString());
-            if (answer.statusCode() != OK) {
-                throw new IOException("%s returned status %d instead of %d".formatted(uri, answer.statusCode(), OK));
+            if (response.statusCode() != OK) {
+                throw new IOException("%s returned status %d instead of %d".formatted(uri, response.statusCode(), OK));
             }
-            return new MetricsPage(answer.body());
+            return new MetricsPage(response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while reading " + uri, e);

@@ -42,13 +42,13 @@ public final class RestartableServer implements Closeable {
         ServerOptions options = ServerOptions.in(directory).asShipped();
         RestartableServer server =
                 new RestartableServer(jar.map(options::withJar).orElse(options));
-        server.cleanup.<Closeable>own(() -> () -> Directories.delete(directory));
+        server.cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
         server.launch();
         return server;
     }
 
     private void launch() throws IOException {
-        process = cleanup.own(() -> ServerProcess.launch(options));
+        process = cleanup.register(() -> ServerProcess.launch(options));
         process.awaitReady();
     }
 

@@ -15,7 +15,7 @@ public final class ServerMemory {
      * The number of full GCs per measurement. One is not enough, for two reasons: direct buffers are freed only after a
      * GC, and the first metrics requests make the server load classes.
      */
-    private static final int COLLECTIONS = 3;
+    private static final int FULL_GCS = 3;
 
     private final long pid;
     private final ResidentMemory resident;
@@ -57,7 +57,7 @@ public final class ServerMemory {
             return Optional.empty();
         }
         OptionalLong heap = OptionalLong.empty();
-        for (int i = 0; i < COLLECTIONS; i++) {
+        for (int i = 0; i < FULL_GCS; i++) {
             jcmd.get().collectGarbage(pid);
             // Read the heap use as of the last GC. The current value would include the garbage from serving this
             // metrics request.

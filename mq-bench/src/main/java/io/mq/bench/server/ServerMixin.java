@@ -41,7 +41,7 @@ public final class ServerMixin {
         /**
          * Returns the server's memory statistics by name, or an empty map if the benchmark did not start the server.
          */
-        public Map<String, Object> memoryFigures() {
+        public Map<String, Object> memoryStatistics() {
             return memory.map(ServerMemory::statistics).orElse(Map.of());
         }
 

@@ -53,7 +53,7 @@ public final class DelayedCommand extends StateCommand {
         ManagedChannel channel = server.connect();
         try {
             var stub =
-                    MessageQueueServiceGrpc.newStub(channel).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    MessageQueueServiceGrpc.newStub(channel).withDeadlineAfter(FILL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             Acknowledgements stored = new Acknowledgements();
             Window window = new Window(IN_FLIGHT, stored);
             Random random = new Random(SEED);
@@ -64,7 +64,7 @@ public final class DelayedCommand extends StateCommand {
                 stub.publishBatch(request(Math.min(left, batch), random), new WindowReleasingObserver<>(window));
                 calls++;
             }
-            stored.await(calls, PATIENCE);
+            stored.await(calls, FILL_TIMEOUT);
         } finally {
             channel.shutdownNow();
         }

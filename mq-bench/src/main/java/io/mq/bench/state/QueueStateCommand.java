@@ -39,17 +39,17 @@ public final class QueueStateCommand extends StateCommand {
             Acknowledgements stored = new Acknowledgements();
             Message message = Message.of(new byte[BYTES]);
             for (int i = 0; i < count; i++) {
-                producer.send(message, (published, failure) -> stored.answered(failure));
+                producer.send(message, (published, failure) -> stored.completed(failure));
             }
-            stored.await(count, PATIENCE);
+            stored.await(count, FILL_TIMEOUT);
             Acknowledgements settled = new Acknowledgements();
             client.worker(
                     WorkerConfig.group(GROUP, TOPIC)
                             .prefetch(PREFETCH)
-                            .settlementListener((leased, state, failure) -> settled.answered(failure))
+                            .settlementListener((leased, state, failure) -> settled.completed(failure))
                             .build(),
                     QueueStateCommand::settle);
-            settled.await(count, PATIENCE);
+            settled.await(count, FILL_TIMEOUT);
         }
     }
 

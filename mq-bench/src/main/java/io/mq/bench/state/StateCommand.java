@@ -33,7 +33,7 @@ abstract class StateCommand implements Callable<Integer> {
     static final Duration DELAY = Duration.ofHours(1);
 
     /** The timeout for filling the node. Reaching it fails the benchmark. */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int QUICK_DIVISOR = 20;
     private static final int COUNTS = 9;

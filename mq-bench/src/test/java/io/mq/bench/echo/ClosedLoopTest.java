@@ -60,7 +60,7 @@ class ClosedLoopTest {
                 AdminServiceGrpc.getPingStreamMethod(),
                 REQUEST,
                 REQUEST,
-                answer -> List.of(!answer.getNodeId().equals("refused")),
+                response -> List.of(!response.getNodeId().equals("refused")),
                 IN_FLIGHT);
     }
 

@@ -22,7 +22,7 @@ class BatchesTest {
 
     @Test
     void validBatchPassesValidation() {
-        assertThatCode(() -> require(Batches.sound(100))).doesNotThrowAnyException();
+        assertThatCode(() -> require(Batches.valid(100))).doesNotThrowAnyException();
     }
 
     @Test

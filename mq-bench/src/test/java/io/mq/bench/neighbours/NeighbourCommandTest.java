@@ -34,9 +34,9 @@ class NeighbourCommandTest {
         public void close() {}
     }
 
-    private String obey(String reported) throws IOException {
-        NeighbourCommand.obey(
-                new BufferedReader(new StringReader(reported)),
+    private String runCommands(String input) throws IOException {
+        NeighbourCommand.runCommands(
+                new BufferedReader(new StringReader(input)),
                 new PrintStream(received, true, StandardCharsets.UTF_8),
                 neighbour);
         return received.toString(StandardCharsets.UTF_8);
@@ -44,17 +44,17 @@ class NeighbourCommandTest {
 
     @Test
     void startsOnBeginAndPrintsActionCountOnEnd() throws IOException {
-        assertThat(obey("begin\nend\n").lines()).containsExactly("ready", "acts 1");
+        assertThat(runCommands("begin\nend\n").lines()).containsExactly("ready", "acts 1");
     }
 
     @Test
     void doesNothingWithoutBeginCommand() throws IOException {
-        assertThat(obey("").lines()).containsExactly("ready");
+        assertThat(runCommands("").lines()).containsExactly("ready");
         assertThat(neighbour.acts()).isZero();
     }
 
     @Test
     void stopsWhenStandardInputIsClosed() throws IOException {
-        assertThat(obey("begin\n").lines()).containsExactly("ready", "acts 1");
+        assertThat(runCommands("begin\n").lines()).containsExactly("ready", "acts 1");
     }
 }

@@ -41,8 +41,8 @@ class ResultsTest {
     }
 
     private void add(String broker, double... runs) {
-        for (double figure : runs) {
-            results.add(Workload.PUBLISH_100B, broker, List.of(figure));
+        for (double value : runs) {
+            results.add(Workload.PUBLISH_100B, broker, List.of(value));
         }
     }
 }

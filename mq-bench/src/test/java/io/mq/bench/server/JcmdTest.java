@@ -14,14 +14,14 @@ class JcmdTest {
 
     @Test
     void collectGarbageReturnsAfterTheGcHasRun() throws IOException {
-        long before = collections();
+        long before = gcCount();
 
         jcmd.collectGarbage(ProcessHandle.current().pid());
 
-        assertThat(collections()).isGreaterThan(before);
+        assertThat(gcCount()).isGreaterThan(before);
     }
 
-    private static long collections() {
+    private static long gcCount() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();

@@ -42,19 +42,19 @@ public final class Backups {
                 if (!skipsDamaged) {
                     throw ExitException.failed(damage + "; --skip-damaged saves all other messages");
                 }
-                shell.note("Not saved: " + damage);
+                shell.printStatus("Not saved: " + damage);
             });
             file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
-        noteLeftOut("expired or no longer readable", messages.missing(), "message");
-        noteLeftOut("not due yet", topic.number("scheduled"), "message");
-        noteLeftOut("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
+        reportNotSaved("expired or no longer readable", messages.missing(), "message");
+        reportNotSaved("not due yet", topic.number("scheduled"), "message");
+        reportNotSaved("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
         return messages.saved();
     }
 
-    private void noteLeftOut(String why, long count, String noun) {
+    private void reportNotSaved(String why, long count, String noun) {
         if (count > 0) {
-            shell.note("Not saved (%s): %s".formatted(why, Units.count(count, noun)));
+            shell.printStatus("Not saved (%s): %s".formatted(why, Units.count(count, noun)));
         }
     }
 

@@ -35,7 +35,7 @@ final class SavedMessages {
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
     /** The partitions whose kept messages (see the class comment) have yet to be read, each with its end offset. */
-    private final Map<Integer, Long> unvisited = new LinkedHashMap<>();
+    private final Map<Integer, Long> pendingKeptReads = new LinkedHashMap<>();
 
     private long saved;
     private long savedBeforeStart;
@@ -53,7 +53,7 @@ final class SavedMessages {
         for (Json partition : topic.objects("partitions")) {
             int number = (int) partition.number("partition");
             startOffsets.put(number, partition.number("startOffset"));
-            unvisited.put(number, partition.number("endOffset"));
+            pendingKeptReads.put(number, partition.number("endOffset"));
         }
     }
 
@@ -62,7 +62,7 @@ final class SavedMessages {
         // time. To miss none, wait until the first message arrives from a partition's log. Then save the kept messages
         // with lower offsets, followed by that first message.
         Sink log = message -> {
-            if (unvisited.remove(message.partition()) != null) {
+            if (pendingKeptReads.remove(message.partition()) != null) {
                 readKept(message.partition(), message.offset(), file, stop);
             }
             save(message, file);
@@ -79,7 +79,7 @@ final class SavedMessages {
                 fetch(route, number, nextOffsets.get(number), partition.number("endOffset"), log, stop);
             }
         }
-        unvisited.forEach((partition, end) -> readKept(partition, end, file, stop));
+        pendingKeptReads.forEach((partition, end) -> readKept(partition, end, file, stop));
     }
 
     private Route messagesOf(int partition) {

@@ -77,7 +77,7 @@ public record AccessCommand(CliInvocation call) {
     }
 
     private void addRule(String effect, String subject, String operations, String resource) {
-        Json rule = who(subject)
+        Json rule = parseSubject(subject)
                 .with("effect", effect)
                 .with("operations", List.of(operations.split(",", -1)))
                 .with("resource", resource(resource));
@@ -85,7 +85,7 @@ public record AccessCommand(CliInvocation call) {
     }
 
     /** Parses {@code role:NAME} or {@code user:NAME}. A name without a prefix means a user. */
-    private static Json who(String subject) {
+    private static Json parseSubject(String subject) {
         boolean isRole = subject.startsWith(ROLE);
         return Json.of(
                 isRole ? "role" : "user",
@@ -151,7 +151,7 @@ public record AccessCommand(CliInvocation call) {
                     Long connections,
             @Option(names = "--topics", paramLabel = "N", description = "Maximum number of topics created by the user.")
                     Long topics) {
-        Json quota = who(subject)
+        Json quota = parseSubject(subject)
                 .with("publishBytes", publishBytes)
                 .with("consumeBytes", consumeBytes)
                 .with("publishMessages", publishMessages)
@@ -163,7 +163,7 @@ public record AccessCommand(CliInvocation call) {
 
     @Command(name = "delete-quota", description = "Delete the quota of a user or role.")
     void deleteQuota(@Parameters(paramLabel = "SUBJECT") String subject) {
-        Json who = who(subject);
+        Json who = parseSubject(subject);
         String kind = who.has("role") ? "role" : "user";
         call.confirmTarget("Delete the quota of " + subject);
         call.relay("DELETE", Route.of("access", "quotas").with(kind, who.text(kind)), null);

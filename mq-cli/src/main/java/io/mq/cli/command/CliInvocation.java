@@ -84,7 +84,7 @@ public final class CliInvocation {
     void list(String name, List<Json> rows, String emptyMessage, String... columns) {
         show(Json.of(name, rows), report -> report.table(rows, columns));
         if (rows.isEmpty() && !isJson) {
-            shell.note(emptyMessage);
+            shell.printStatus(emptyMessage);
         }
     }
 
@@ -92,14 +92,14 @@ public final class CliInvocation {
      * Reports a completed change, as JSON or as a message. The message goes to standard error because it is not data.
      */
     void done(Json result, String words) {
-        show(result, report -> shell.note(words));
+        show(result, report -> shell.printStatus(words));
     }
 
     /** Sends a request and prints the response as the node formatted it, either as a text table or as JSON. */
     void relay(String method, Route route, Json body) {
-        String answer = rest().verbatim(method, route, body, isJson);
-        if (!answer.isEmpty()) {
-            shell.out().text(answer);
+        String response = rest().verbatim(method, route, body, isJson);
+        if (!response.isEmpty()) {
+            shell.out().text(response);
         }
     }
 
@@ -108,15 +108,15 @@ public final class CliInvocation {
      * context or an environment variable selected the node, the node's address is printed even without a prompt.
      */
     void confirm(String action) {
-        Optional<String> redirection = target.redirection();
+        Optional<String> implicitSource = target.implicitSource();
         String what = action + " at " + rest().target().server()
-                + redirection.map(by -> " (" + by + ")").orElse("");
+                + implicitSource.map(by -> " (" + by + ")").orElse("");
         if (shell.isInteractive() && !skipsConfirmation) {
-            if (!shell.agrees(what + "?")) {
+            if (!shell.confirm(what + "?")) {
                 throw ExitException.failed("nothing was changed");
             }
-        } else if (redirection.isPresent()) {
-            shell.note(what + ".");
+        } else if (implicitSource.isPresent()) {
+            shell.printStatus(what + ".");
         }
     }
 
@@ -125,7 +125,7 @@ public final class CliInvocation {
      * variable. Such an address is not on the command line, so the user may not realize which node is affected.
      */
     void confirmTarget(String action) {
-        if (target.redirection().isPresent()) {
+        if (target.implicitSource().isPresent()) {
             confirm(action);
         }
     }

@@ -121,14 +121,14 @@ public final class ConsumeCommand implements Runnable {
     @Override
     public void run() {
         Shell shell = call.shell();
-        ReadSpec reading = reading();
+        ReadSpec spec = readSpec();
         Sink sink = command == null ? print.sink(call) : new ProgramSink(shell, command, call.isJson());
         Json described = call.rest().get(Route.of("topics", topic));
         int partitions = described.objects("partitions").size();
         if (partition != null && partition >= partitions) {
             throw ExitException.failed("topic '%s' has partitions 0 to %s".formatted(topic, partitions - 1));
         }
-        Optional<Json> known = reading.group().flatMap(name -> call.rest().find(Route.of("groups", name)));
+        Optional<Json> known = spec.group().flatMap(name -> call.rest().find(Route.of("groups", name)));
         if (queue != null
                 && known.filter(it -> it.text("ackMode").equals("LOG")).isPresent()) {
             throw ExitException.failed(
@@ -140,20 +140,20 @@ public final class ConsumeCommand implements Runnable {
         OptionValues.require(
                 concurrency == 1 || (isQueue && command != null), "--concurrency requires --exec and a queue group");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
-            shell.note("The group resumes from its committed offsets regardless of --from; use 'mq group"
+            shell.printStatus("The group resumes from its committed offsets regardless of --from; use 'mq group"
                     + " seek' to change them.");
         }
         if (!exitsAtEnd && count == Long.MAX_VALUE && timeout == null && !isQuiet) {
             shell.hint("Reading '" + topic + "' until Ctrl-C; use --exit to stop after the existing messages.");
         }
         if (isQueue) {
-            new QueueReader(reading, sink, shell).read(call.rest(), concurrency);
+            new QueueReader(spec, sink, shell).read(call.rest(), concurrency);
         } else {
-            new LogReader(reading, sink, shell.stop()).read(call.rest(), described);
+            new LogReader(spec, sink, shell.stop()).read(call.rest(), described);
         }
     }
 
-    private ReadSpec reading() {
+    private ReadSpec readSpec() {
         Optional<String> member = Optional.ofNullable(queue == null ? group : queue);
         OptionValues.require(group == null || queue == null, "specify --group or --queue, not both");
         OptionValues.require(

@@ -68,7 +68,7 @@ public record ContextCommand(CliInvocation call) {
         Stream.of("MQ_SERVER", "MQ_CONTEXT")
                 .filter(variable -> call.shell().variable(variable).isPresent())
                 .forEach(variable ->
-                        call.shell().note(variable + " is set in this shell and overrides the current context."));
+                        call.shell().printStatus(variable + " is set in this shell and overrides the current context."));
     }
 
     @Command(name = "unset", aliases = "unselect", description = "Unset the current context.")

@@ -77,14 +77,14 @@ public record DeadLettersCommand(CliInvocation call) {
         @Option(names = "--all", description = "Select all messages.")
         private boolean isAll;
 
-        long ways() {
+        long selectorCount() {
             return Stream.of(places != null, cause != null || reason != null, isAll)
                     .filter(isGiven -> isGiven)
                     .count();
         }
 
         Json toJson() {
-            OptionValues.require(ways() <= 1, "specify only one of --message, --cause/--reason and --all");
+            OptionValues.require(selectorCount() <= 1, "specify only one of --message, --cause/--reason and --all");
             return Json.of(
                             "messages",
                             places == null
@@ -148,7 +148,7 @@ public record DeadLettersCommand(CliInvocation call) {
                 "payload");
         if (hasMore) {
             call.shell().out().flush();
-            call.shell().note("There may be more: raise --count, or use 'mq dead-letters export'.");
+            call.shell().printStatus("There may be more: raise --count, or use 'mq dead-letters export'.");
         }
     }
 
@@ -216,7 +216,7 @@ public record DeadLettersCommand(CliInvocation call) {
             description = "Redeliver dead and parked messages to the group. Selects all of them by default.")
     void redrive(
             @Mixin QueueOptions queue,
-            @Mixin Selection choice,
+            @Mixin Selection selection,
             @Option(
                             names = "--per-second",
                             paramLabel = "N",
@@ -229,9 +229,9 @@ public record DeadLettersCommand(CliInvocation call) {
                     String action,
             @Option(names = "--no-wait", description = "Return immediately while the redrive continues on the node.")
                     boolean isDetached) {
-        Json order = choice.toJson().with("perSecond", perSecond).with("action", action);
+        Json request = selection.toJson().with("perSecond", perSecond).with("action", action);
         Route route = queue.route(call).below("redrive");
-        Json begun = call.rest().send("POST", route, order);
+        Json begun = call.rest().send("POST", route, request);
         Json job = isDetached || action != null ? begun : awaitEnd(route, begun);
         call.show(job, report -> report.table(List.of(job), "state", "redriven", "remaining"));
     }
@@ -258,7 +258,7 @@ public record DeadLettersCommand(CliInvocation call) {
             description = "Permanently drop dead or parked messages from the group.")
     void discard(
             @Mixin QueueOptions queue,
-            @Mixin Selection choice,
+            @Mixin Selection selection,
             @Option(
                             names = "--state",
                             paramLabel = "dead|parked",
@@ -266,24 +266,24 @@ public record DeadLettersCommand(CliInvocation call) {
                             description = "Select messages in this state. Default: dead.")
                     String state) {
         OptionValues.require(
-                choice.ways() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
+                selection.selectorCount() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
         Route route = queue.route(call);
-        Json order = choice.toJson().with("state", state);
+        Json request = selection.toJson().with("state", state);
         long count = call.rest()
-                .send("POST", route.below("discard"), order.with("dryRun", true))
+                .send("POST", route.below("discard"), request.with("dryRun", true))
                 .number("changed");
-        if (choice.places != null && count < Set.copyOf(choice.places).size()) {
-            throw ExitException.failed(whyNotAll(route, choice.places, state) + "; nothing was discarded");
+        if (selection.places != null && count < Set.copyOf(selection.places).size()) {
+            throw ExitException.failed(describeStateMismatch(route, selection.places, state) + "; nothing was discarded");
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
         // Send the message count that the user confirmed. The node then rejects the request if the number of matching
         // messages changed while the prompt was open.
         Json result = call.rest()
-                .send("POST", route.below("discard"), order.with("dryRun", null).with("expected", count));
+                .send("POST", route.below("discard"), request.with("dryRun", null).with("expected", count));
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");
     }
 
-    private String whyNotAll(Route queue, List<PartitionAndOffset> places, String wanted) {
+    private String describeStateMismatch(Route queue, List<PartitionAndOffset> places, String wanted) {
         for (PartitionAndOffset place : places) {
             String state = call.rest()
                     .get(queue.below("explain")
@@ -291,9 +291,9 @@ public record DeadLettersCommand(CliInvocation call) {
                             .with("offset", place.offset()))
                     .text("state");
             if (!state.equals(wanted)) {
-                boolean isGivenUp = state.equals("dead") || state.equals("parked");
+                boolean isDeadOrParked = state.equals("dead") || state.equals("parked");
                 return "message %s is %s, not %s%s"
-                        .formatted(place, state, wanted, isGivenUp ? ", and requires --state " + state : "");
+                        .formatted(place, state, wanted, isDeadOrParked ? ", and requires --state " + state : "");
             }
         }
         return "some of the messages were not " + wanted;

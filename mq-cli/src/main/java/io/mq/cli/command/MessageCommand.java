@@ -93,7 +93,7 @@ public record MessageCommand(CliInvocation call) {
         }
         shell.out().flush();
         if (hasMore) {
-            shell.note("There may be more: raise --count.");
+            shell.printStatus("There may be more: raise --count.");
         }
     }
 

@@ -59,10 +59,10 @@ public final class OptionValues {
     public static void register(CommandLine commands, Shell shell) {
         commands.registerConverter(
                         Path.class, converter(text -> shell.directory().resolve(text)))
-                .registerConverter(Integer.class, converter(text -> (int) whole(text, Integer.MAX_VALUE)))
-                .registerConverter(Long.class, converter(text -> whole(text, Long.MAX_VALUE)))
+                .registerConverter(Integer.class, converter(text -> (int) parseNonNegative(text, Integer.MAX_VALUE)))
+                .registerConverter(Long.class, converter(text -> parseNonNegative(text, Long.MAX_VALUE)))
                 .registerConverter(Size.class, converter(text -> new Size(Units.parseSize(text))))
-                .registerConverter(Duration.class, converter(Units::parseSpan))
+                .registerConverter(Duration.class, converter(Units::parseDuration))
                 .registerConverter(Instant.class, converter(Units::parseTime))
                 .registerConverter(Header.class, converter(Header::parse))
                 .registerConverter(Encoding.class, converter(Encoding::named))
@@ -70,7 +70,7 @@ public final class OptionValues {
                 .registerConverter(Position.class, converter(Position::parse));
     }
 
-    private static long whole(String text, long max) {
+    private static long parseNonNegative(String text, long max) {
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) > max) {
             throw new IllegalArgumentException("'%s' is not a non-negative integer, or is too large".formatted(text));
         }

@@ -160,7 +160,7 @@ public final class PublishCommand implements Runnable {
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();
         if (isTyped) {
-            shell.note(
+            shell.printStatus(
                     isWhole
                             ? "Type the message; press Ctrl-D to finish."
                             : "Each line is a message; press Ctrl-D to finish.");

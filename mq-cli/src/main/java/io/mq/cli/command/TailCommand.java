@@ -53,7 +53,7 @@ public final class TailCommand implements Runnable {
             sink.flush();
             if (page.has("unsearched")) {
                 call.shell()
-                        .note(
+                        .printStatus(
                                 "The scan limit was reached with %s not searched; 'mq message search' scans the whole topic."
                                         .formatted(Units.count(page.number("unsearched"), "older message")));
             }

@@ -16,8 +16,8 @@ public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> 
      *
      * @throws IllegalArgumentException if a member is malformed
      */
-    public static Content of(Json json, Encoding unlessNamed) {
-        Encoding encoding = json.find("encoding").map(Encoding::named).orElse(unlessNamed);
+    public static Content of(Json json, Encoding defaultEncoding) {
+        Encoding encoding = json.find("encoding").map(Encoding::named).orElse(defaultEncoding);
         if (json.has("headers") && !json.members().get("headers").isJsonObject()) {
             throw new IllegalArgumentException("\"headers\" is not an object such as {\"source\": \"web\"}");
         }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class DrainWatch {
 
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
     /**
      * How long to wait for a queue that the circuit breaker has paused. The wait is long enough for the breaker's next
@@ -22,7 +22,7 @@ final class DrainWatch {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(12);
 
     private final String topic;
-    private final Consumer<String> notes;
+    private final Consumer<String> statusOutput;
 
     /**
      * The last "waiting" message that was shown to the user, with its digits removed. Messages are compared without
@@ -34,11 +34,11 @@ final class DrainWatch {
      * The worker's idle time at the last check at which the queue could still make progress. The current idle time
      * minus this value is how long the queue has been stalled by the circuit breaker.
      */
-    private Duration idleWhenMoving = Duration.ZERO;
+    private Duration idleAtLastProgress = Duration.ZERO;
 
-    DrainWatch(String topic, Consumer<String> notes) {
+    DrainWatch(String topic, Consumer<String> statusOutput) {
         this.topic = topic;
-        this.notes = notes;
+        this.statusOutput = statusOutput;
     }
 
     /**
@@ -64,12 +64,12 @@ final class DrainWatch {
         Optional<String> pause = group.texts("problems").stream()
                 .filter(problem -> problem.contains("topic '%s' is paused".formatted(topic)))
                 .findFirst();
-        if (pause.isEmpty() || leased + delayed > 0 || idle.compareTo(idleWhenMoving) < 0) {
-            idleWhenMoving = idle;
-        } else if (idle.minus(idleWhenMoving).compareTo(PAUSE_MAX) > 0) {
+        if (pause.isEmpty() || leased + delayed > 0 || idle.compareTo(idleAtLastProgress) < 0) {
+            idleAtLastProgress = idle;
+        } else if (idle.minus(idleAtLastProgress).compareTo(PAUSE_MAX) > 0) {
             throw ExitException.failed(pause.get());
         }
-        if (idle.compareTo(SILENCE_MAX) > 0) {
+        if (idle.compareTo(REPORT_DELAY) > 0) {
             show(pause.orElse("%s leased, %d delayed".formatted(Units.count(leased, "message"), delayed)));
         }
         return false;
@@ -79,7 +79,7 @@ final class DrainWatch {
         String kind = reason.replaceAll("[0-9]+", "");
         if (!kind.equals(shown)) {
             shown = kind;
-            notes.accept("mq: waiting: " + reason);
+            statusOutput.accept("mq: waiting: " + reason);
         }
     }
 }

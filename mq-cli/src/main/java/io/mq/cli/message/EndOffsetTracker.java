@@ -20,19 +20,19 @@ import java.util.TreeMap;
 final class EndOffsetTracker {
 
     private final RestClient rest;
-    private final ReadSpec reading;
+    private final ReadSpec spec;
 
     /** End offsets by partition, for the partitions that are not finished yet. */
     private final Map<Integer, Long> ends = new TreeMap<>();
 
     private final Map<Integer, Long> next = new HashMap<>();
 
-    EndOffsetTracker(RestClient rest, ReadSpec reading, Json topic) {
+    EndOffsetTracker(RestClient rest, ReadSpec spec, Json topic) {
         this.rest = rest;
-        this.reading = reading;
+        this.spec = spec;
         for (Json partition : topic.objects("partitions")) {
             int number = (int) partition.number("partition");
-            if (reading.covers(number) && partition.number("endOffset") > partition.number("startOffset")) {
+            if (spec.covers(number) && partition.number("endOffset") > partition.number("startOffset")) {
                 ends.put(number, partition.number("endOffset"));
             }
         }
@@ -57,11 +57,11 @@ final class EndOffsetTracker {
      * still has messages.
      */
     void queryNode() {
-        Json group = reading.group()
+        Json group = spec.group()
                 .flatMap(name -> rest.find(Route.of("groups", name)))
                 .orElse(Json.empty());
         for (Json progress : group.objects("partitions")) {
-            if (progress.text("topic").equals(reading.topic()) && progress.has("committedOffset")) {
+            if (progress.text("topic").equals(spec.topic()) && progress.has("committedOffset")) {
                 next.put((int) progress.number("partition"), progress.number("committedOffset"));
             }
         }
@@ -76,12 +76,12 @@ final class EndOffsetTracker {
     private boolean hasMore(int partition, String filter) {
         Position from = next.containsKey(partition)
                 ? new Position(false, Optional.of(next.get(partition)), Optional.empty())
-                : reading.from();
+                : spec.from();
         long end = ends.get(partition);
         if (from.isLatest() || from.offset().orElse(0L) >= end) {
             return false;
         }
-        Route left = Route.of("topics", reading.topic(), "messages")
+        Route left = Route.of("topics", spec.topic(), "messages")
                 .with("order", "oldest")
                 .with("partition", partition)
                 .with("fromOffset", from.offset().orElse(null))

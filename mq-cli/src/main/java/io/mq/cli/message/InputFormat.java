@@ -37,7 +37,7 @@ public record InputFormat(InputMessage given, Encoding encoding, Optional<String
             "cause",
             "reason");
 
-    private static final String AS_THEY_ARE = "without --json, lines are published unchanged";
+    private static final String PLAIN_INPUT_HINT = "without --json, lines are published unchanged";
 
     /** Returns whether a line can be invalid in this format. Plain UTF-8 input accepts any line. */
     boolean isStrict() {
@@ -53,11 +53,11 @@ public record InputFormat(InputMessage given, Encoding encoding, Optional<String
         }
         byte[] separator = keySeparator.get().getBytes(UTF_8);
         for (int at = 0; at + separator.length <= line.length; at++) {
-            int behind = at + separator.length;
-            if (Arrays.equals(line, at, behind, separator, 0, separator.length)) {
+            int payloadStart = at + separator.length;
+            if (Arrays.equals(line, at, payloadStart, separator, 0, separator.length)) {
                 Optional<byte[]> key =
                         at == 0 ? Optional.empty() : Optional.of(encoding.decode(Arrays.copyOf(line, at)));
-                return plain(key, Arrays.copyOfRange(line, behind, line.length));
+                return plain(key, Arrays.copyOfRange(line, payloadStart, line.length));
             }
         }
         throw new IllegalArgumentException("there is no '%s' between key and payload".formatted(keySeparator.get()));
@@ -72,17 +72,17 @@ public record InputFormat(InputMessage given, Encoding encoding, Optional<String
         Json json = PlainText.decode(line)
                 .flatMap(Json::parse)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "expected one JSON object in UTF-8, such as {\"payload\": \"…\"}; " + AS_THEY_ARE));
+                        "expected one JSON object in UTF-8, such as {\"payload\": \"…\"}; " + PLAIN_INPUT_HINT));
         for (String name : json.names()) {
             if (!MEMBERS.contains(name)) {
                 throw new IllegalArgumentException("unknown message field '%s'; %s"
                         .formatted(
                                 PlainText.preview(name.getBytes(UTF_8), 100),
-                                Spelling.advice(name, MEMBERS, AS_THEY_ARE)));
+                                Spelling.advice(name, MEMBERS, PLAIN_INPUT_HINT)));
             }
         }
         if (!json.has("payload") && !json.has("key") && !json.has("headers")) {
-            throw new IllegalArgumentException("\"payload\" is missing; " + AS_THEY_ARE);
+            throw new IllegalArgumentException("\"payload\" is missing; " + PLAIN_INPUT_HINT);
         }
         Content own = Content.of(json, encoding);
         Map<String, String> headers = new LinkedHashMap<>(own.headers());

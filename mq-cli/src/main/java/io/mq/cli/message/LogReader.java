@@ -29,15 +29,15 @@ public final class LogReader {
      * Commit errors that are safe to ignore. They mean that the partition was reassigned, or that a seek moved the
      * group's offsets. In both cases, the partition's current owner resumes from the committed offset.
      */
-    private static final Set<String> OVERTAKEN = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
+    private static final Set<String> IGNORED_COMMIT_ERRORS = Set.of(MqException.PARTITION_LOST, "COMMIT_FENCED");
 
-    private final ReadSpec reading;
+    private final ReadSpec spec;
     private final Sink sink;
     private final StopRequest stop;
-    private long taken;
+    private long consumedCount;
 
-    public LogReader(ReadSpec reading, Sink sink, StopRequest stop) {
-        this.reading = reading;
+    public LogReader(ReadSpec spec, Sink sink, StopRequest stop) {
+        this.spec = spec;
         this.sink = sink;
         this.stop = stop;
     }
@@ -47,51 +47,51 @@ public final class LogReader {
      * @return the number of messages that the sink accepted
      */
     public long read(RestClient rest, Json topic) {
-        EndOffsetTracker finish = new EndOffsetTracker(rest, reading, topic);
+        EndOffsetTracker endTracker = new EndOffsetTracker(rest, spec, topic);
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
-                long busyNanos = System.nanoTime();
-                while (taken < reading.messagesMax() && !(reading.exitsAtEnd() && finish.isReached())) {
+                long lastActiveNanos = System.nanoTime();
+                while (consumedCount < spec.messagesMax() && !(spec.exitsAtEnd() && endTracker.isReached())) {
                     stop.check();
-                    if (poll(consumer, finish)) {
-                        busyNanos = System.nanoTime();
-                    } else if (reading.hasTimedOutSince(busyNanos)) {
+                    if (poll(consumer, endTracker)) {
+                        lastActiveNanos = System.nanoTime();
+                    } else if (spec.hasTimedOutSince(lastActiveNanos)) {
                         break;
-                    } else if (reading.exitsAtEnd()) {
-                        finish.queryNode();
+                    } else if (spec.exitsAtEnd()) {
+                        endTracker.queryNode();
                     }
                 }
-                return taken;
+                return consumedCount;
             } catch (ExitException e) {
-                throw reading.group()
+                throw spec.group()
                         .map(group -> e.withOutcome(
-                                "group '%s' advanced by %s".formatted(group, Units.count(taken, "message"))))
+                                "group '%s' advanced by %s".formatted(group, Units.count(consumedCount, "message"))))
                         .orElse(e);
             }
         });
     }
 
     private ConsumerConfig config() {
-        ConsumerConfig.Builder config = reading.group()
-                .map(group -> ConsumerConfig.group(group, reading.topic()).manualCommit())
-                .orElseGet(() -> ConsumerConfig.alone(reading.topic()));
+        ConsumerConfig.Builder config = spec.group()
+                .map(group -> ConsumerConfig.group(group, spec.topic()).manualCommit())
+                .orElseGet(() -> ConsumerConfig.alone(spec.topic()));
         if (sink.isSlow()) {
             config.pollMessagesMax(1);
         }
-        return config.start(reading.from().toStart()).build();
+        return config.start(spec.from().toStart()).build();
     }
 
     /** Polls once and returns whether the sink accepted any messages. */
-    private boolean poll(Consumer consumer, EndOffsetTracker finish) {
+    private boolean poll(Consumer consumer, EndOffsetTracker endTracker) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
         for (ConsumedMessage message : consumer.poll(POLL)) {
-            if (taken + count == reading.messagesMax()) {
+            if (consumedCount + count == spec.messagesMax()) {
                 break;
             }
-            if (!reading.covers(message.partition())
-                    || (reading.exitsAtEnd() && !finish.admits(message.partition(), message.offset()))) {
+            if (!spec.covers(message.partition())
+                    || (spec.exitsAtEnd() && !endTracker.admits(message.partition(), message.offset()))) {
                 consumer.pause(message.topicPartition());
                 continue;
             }
@@ -102,19 +102,19 @@ public final class LogReader {
         if (count > 0) {
             sink.flush();
             commit(consumer, next);
-            taken += count;
+            consumedCount += count;
         }
         return count > 0;
     }
 
     private void commit(Consumer consumer, Map<TopicPartition, Long> next) {
-        if (reading.group().isEmpty()) {
+        if (spec.group().isEmpty()) {
             return;
         }
         try {
             consumer.commitSync(next);
         } catch (MqException e) {
-            if (!OVERTAKEN.contains(e.reason())) {
+            if (!IGNORED_COMMIT_ERRORS.contains(e.reason())) {
                 throw e;
             }
         }

@@ -36,32 +36,32 @@ public final class QueueReader {
     /** The prefetch count that keeps a fast sink busy while acknowledgements are in flight. */
     private static final int QUICK_PREFETCH = 500;
 
-    private final ReadSpec reading;
+    private final ReadSpec spec;
     private final String group;
     private final Sink sink;
     private final Shell shell;
     private final DrainWatch drain;
-    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong started = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
     private final AtomicLong running = new AtomicLong();
-    private volatile long busyNanos;
+    private volatile long lastActiveNanos;
 
-    public QueueReader(ReadSpec reading, Sink sink, Shell shell) {
-        this.reading = reading;
-        this.group = reading.group().orElseThrow();
+    public QueueReader(ReadSpec spec, Sink sink, Shell shell) {
+        this.spec = spec;
+        this.group = spec.group().orElseThrow();
         this.sink = sink;
         this.shell = shell;
-        this.drain = new DrainWatch(reading.topic(), shell::note);
+        this.drain = new DrainWatch(spec.topic(), shell::printStatus);
     }
 
     /** Consumes until a stop condition is met, and returns the number of messages acknowledged. */
     public long read(RestClient rest, int concurrency) {
-        WorkerConfig config = WorkerConfig.group(group, reading.topic())
-                .start(reading.from().toStart())
+        WorkerConfig config = WorkerConfig.group(group, spec.topic())
+                .start(spec.from().toStart())
                 .concurrency(concurrency)
-                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, reading.messagesMax()))
+                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
                 .settlementListener(this::onSettled)
                 .build();
         return Grpc.with(rest, client -> {
@@ -78,11 +78,11 @@ public final class QueueReader {
     }
 
     private void awaitEnd(RestClient rest, QueueWorker worker) {
-        busyNanos = System.nanoTime();
+        lastActiveNanos = System.nanoTime();
         try {
-            while (!shell.stop().awaitRequest(CHECK) && failure.get() == null && begun.get() < reading.messagesMax()) {
-                boolean isIdle = running.get() == 0 && reading.hasTimedOutSince(busyNanos);
-                if (worker.ended().isDone() || isIdle || (reading.exitsAtEnd() && isDrained(rest))) {
+            while (!shell.stop().awaitRequest(CHECK) && failure.get() == null && started.get() < spec.messagesMax()) {
+                boolean isIdle = running.get() == 0 && spec.hasTimedOutSince(lastActiveNanos);
+                if (worker.ended().isDone() || isIdle || (spec.exitsAtEnd() && isDrained(rest))) {
                     break;
                 }
             }
@@ -101,12 +101,12 @@ public final class QueueReader {
     }
 
     private boolean isDrained(RestClient rest) {
-        Duration idle = running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - busyNanos);
+        Duration idle = running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lastActiveNanos);
         return drain.isDrained(rest.get(Route.of("groups", group)), idle);
     }
 
     private void onMessage(LeasedMessage message) {
-        if (failure.get() != null || shell.stop().isRequested() || begun.incrementAndGet() > reading.messagesMax()) {
+        if (failure.get() != null || shell.stop().isRequested() || started.incrementAndGet() > spec.messagesMax()) {
             throw closeAndRelease();
         }
         running.incrementAndGet();
@@ -114,13 +114,13 @@ public final class QueueReader {
             sink.accept(CliMessage.of(message));
             sink.flush();
         } catch (FailedMessageException e) {
-            shell.note("mq: " + e.getMessage());
+            shell.printStatus("mq: " + e.getMessage());
             throw e.settlement();
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
             throw closeAndRelease();
         } finally {
-            busyNanos = System.nanoTime();
+            lastActiveNanos = System.nanoTime();
             running.decrementAndGet();
         }
     }
@@ -136,7 +136,7 @@ public final class QueueReader {
 
     private void onSettled(LeasedMessage message, DeliveryState state, MqException refusal) {
         if (refusal != null) {
-            shell.note("mq: message %s may be redelivered: %s"
+            shell.printStatus("mq: message %s may be redelivered: %s"
                     .formatted(
                             new PartitionAndOffset(message.partition(), message.offset()), Grpc.errorMessage(refusal)));
         } else if (state == DeliveryState.DONE) {

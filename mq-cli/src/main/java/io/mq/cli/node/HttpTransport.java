@@ -36,23 +36,23 @@ final class HttpTransport {
      * request before the upload starts. Otherwise the node would close the connection during the upload, and the client
      * would never see the error response.
      */
-    private static final int UNANNOUNCED_BYTES_MAX = 64 << 10;
+    private static final int EXPECT_CONTINUE_THRESHOLD_BYTES = 64 << 10;
 
     private final Target target;
-    private final int answerMillisMax;
+    private final int readTimeoutMillis;
     private SSLSocketFactory tls;
 
     record Response(int status, String body) {}
 
     HttpTransport(Target target, Duration timeout) {
         this.target = target;
-        this.answerMillisMax = (int) timeout.toMillis();
+        this.readTimeoutMillis = (int) timeout.toMillis();
     }
 
     /** @param body the JSON request body, or an empty string */
     Response send(String method, Route route, String body, String accept) {
         URI server = target.server();
-        String doubt = method.equals("GET") ? "" : ", but may have applied the change";
+        String outcomeWarning = method.equals("GET") ? "" : ", but may have applied the change";
         try (Socket socket = new Socket(Proxy.NO_PROXY);
                 DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
             connection.bind(connect(socket));
@@ -66,12 +66,12 @@ final class HttpTransport {
                     "the TLS connection to %s failed: %s; use --ca to specify the CA that signed the node's certificate"
                             .formatted(server, e.getMessage()));
         } catch (SocketTimeoutException e) {
-            throw ExitException.failed("%s did not respond in time%s".formatted(server, doubt));
+            throw ExitException.failed("%s did not respond in time%s".formatted(server, outcomeWarning));
         } catch (IOException | HttpException e) {
             // Omit the exception's message, which may contain raw bytes from another protocol.
             throw ExitException.failed(
                     "%s sent no valid HTTP response%s; --server must be a node's HTTP address, with https:// if it uses TLS"
-                            .formatted(server, doubt));
+                            .formatted(server, outcomeWarning));
         }
     }
 
@@ -85,7 +85,7 @@ final class HttpTransport {
             byte[] bytes = body.getBytes(UTF_8);
             request.addHeader("Content-Type", "application/json");
             request.addHeader("Content-Length", bytes.length);
-            if (bytes.length > UNANNOUNCED_BYTES_MAX) {
+            if (bytes.length > EXPECT_CONTINUE_THRESHOLD_BYTES) {
                 request.addHeader("Expect", "100-continue");
             }
             request.setEntity(new ByteArrayEntity(bytes, ContentType.APPLICATION_JSON));
@@ -101,16 +101,16 @@ final class HttpTransport {
                     .map(pem -> TrustedAuthorities.context(pem).getSocketFactory())
                     .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
         }
-        int usualPort = hasTls ? 443 : 80;
-        int port = server.getPort() < 0 ? usualPort : server.getPort();
+        int defaultPort = hasTls ? 443 : 80;
+        int port = server.getPort() < 0 ? defaultPort : server.getPort();
         try {
             socket.connect(
-                    new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, answerMillisMax));
+                    new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, readTimeoutMillis));
         } catch (IOException e) {
             throw ExitException.failed(server
                     + " is unreachable; start a node with 'mq server', or specify another address with --server");
         }
-        socket.setSoTimeout(answerMillisMax);
+        socket.setSoTimeout(readTimeoutMillis);
         socket.setTcpNoDelay(true);
         if (!hasTls) {
             return socket;

@@ -48,8 +48,8 @@ public final class RestClient {
 
     /** Fetches a resource, or returns empty if the node responds with 404. */
     public Optional<Json> find(Route route) {
-        Response answer = execute("GET", route, null, JSON);
-        return answer.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(answer));
+        Response response = execute("GET", route, null, JSON);
+        return response.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(response));
     }
 
     /** @param body the request body, or null for none */
@@ -109,40 +109,40 @@ public final class RestClient {
             stop.setOutcomeIfStopped("the node may have applied the change");
         }
         for (int retries = 0; ; retries++) {
-            Response answer = http.send(method, route, body == null ? "" : body.toString(), accept);
-            boolean isBusy = isRead && answer.status() == HttpStatus.SC_TOO_MANY_REQUESTS;
+            Response response = http.send(method, route, body == null ? "" : body.toString(), accept);
+            boolean isBusy = isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS;
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
-                return answer;
+                return response;
             }
         }
     }
 
-    private Json json(Response answer) {
-        return requireSuccess(answer).body().isEmpty()
+    private Json json(Response response) {
+        return requireSuccess(response).body().isEmpty()
                 ? Json.empty()
-                : Json.parse(answer.body()).orElseThrow(() -> ExitException.failed(unexpectedResponse(answer)));
+                : Json.parse(response.body()).orElseThrow(() -> ExitException.failed(unexpectedResponse(response)));
     }
 
-    private Response requireSuccess(Response answer) {
-        if (answer.status() < HttpStatus.SC_REDIRECTION) {
-            return answer;
+    private Response requireSuccess(Response response) {
+        if (response.status() < HttpStatus.SC_REDIRECTION) {
+            return response;
         }
-        boolean lacksCredentials = answer.status() == HttpStatus.SC_UNAUTHORIZED
+        boolean lacksCredentials = response.status() == HttpStatus.SC_UNAUTHORIZED
                 && target.credentials().isEmpty();
-        Json problem = Json.parse(answer.body()).orElse(Json.empty());
-        String text = problem.has("detail") ? errorMessage(problem) : unexpectedResponse(answer);
+        Json problem = Json.parse(response.body()).orElse(Json.empty());
+        String text = problem.has("detail") ? errorMessage(problem) : unexpectedResponse(response);
         if (problem.text("reason").equals("CORRUPT_DATA")) {
             throw new CorruptReadException(text, problem.object("metadata"));
         }
         throw ExitException.failed(text + (lacksCredentials ? "; authenticate with --user or --token-file" : ""));
     }
 
-    private String unexpectedResponse(Response answer) {
+    private String unexpectedResponse(Response response) {
         return "unexpected response from %s (HTTP %s), which is not an mq node or is not ready: %s"
                 .formatted(
                         target.server(),
-                        answer.status(),
-                        PlainText.preview(answer.body().strip().getBytes(UTF_8), 200));
+                        response.status(),
+                        PlainText.preview(response.body().strip().getBytes(UTF_8), 200));
     }
 
     private String errorMessage(Json problem) {

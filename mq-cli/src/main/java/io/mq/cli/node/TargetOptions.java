@@ -56,7 +56,7 @@ public final class TargetOptions {
 
     /** Returns the selected node and credentials. May prompt for a password. */
     public Target resolve() {
-        return over(contextName().map(name -> ContextStore.open(shell).get(name)));
+        return mergeWith(contextName().map(name -> ContextStore.open(shell).get(name)));
     }
 
     /**
@@ -64,12 +64,12 @@ public final class TargetOptions {
      * the old secret is not sent to the new server.
      */
     public Target amend(Optional<Target> saved) {
-        return over(
+        return mergeWith(
                 saved.filter(former -> server == null || Target.address(server).equals(former.server())));
     }
 
     /** Builds a target from the options, using the saved target for any values not given. */
-    private Target over(Optional<Target> saved) {
+    private Target mergeWith(Optional<Target> saved) {
         return new Target(
                 Optional.ofNullable(server)
                         .map(Target::address)
@@ -85,7 +85,7 @@ public final class TargetOptions {
      * Returns the context or environment variable that selected the node, or empty if the address came from
      * {@code --server} or is the default.
      */
-    public Optional<String> redirection() {
+    public Optional<String> implicitSource() {
         if (server != null) {
             return Optional.empty();
         }

@@ -98,7 +98,7 @@ public final class Lines {
             return false;
         }
         if (end == buffer.length) {
-            makeRoom();
+            compactOrGrow();
         }
         try {
             int count = in.read(ByteBuffer.wrap(buffer, end, buffer.length - end));
@@ -112,7 +112,7 @@ public final class Lines {
         }
     }
 
-    private void makeRoom() {
+    private void compactOrGrow() {
         if (start > 0) {
             System.arraycopy(buffer, start, buffer, 0, end - start);
             end -= start;

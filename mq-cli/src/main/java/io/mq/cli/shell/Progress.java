@@ -12,7 +12,7 @@ public final class Progress implements AutoCloseable {
     private static final String CLEAR_LINE = "\r\033[K";
 
     private final PrintStream terminal;
-    private final boolean isSeen;
+    private final boolean isTerminal;
     private final String verb;
     private long drawnNanos = System.nanoTime();
     private boolean isDrawn;
@@ -20,13 +20,13 @@ public final class Progress implements AutoCloseable {
     /** @param verb the word shown after the message count, such as "published" */
     public Progress(Shell shell, String verb) {
         this.terminal = shell.errors();
-        this.isSeen = shell.isErrorTerminal();
+        this.isTerminal = shell.isErrorTerminal();
         this.verb = verb;
     }
 
     /** @param total the total amount of work in the same unit as {@code done}, or 0 if unknown */
     public void show(long messages, long done, long total) {
-        if (!isSeen || System.nanoTime() - drawnNanos < REDRAW_NANOS) {
+        if (!isTerminal || System.nanoTime() - drawnNanos < REDRAW_NANOS) {
             return;
         }
         drawnNanos = System.nanoTime();

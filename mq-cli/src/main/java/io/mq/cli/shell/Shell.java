@@ -82,18 +82,18 @@ public record Shell(
     }
 
     /** Prints one line to standard error. */
-    public void note(String text) {
+    public void printStatus(String text) {
         errors.println(PlainText.line(text));
     }
 
     /** Prints one line to standard error, but only if that is a terminal. */
     public void hint(String text) {
         if (isErrorTerminal()) {
-            note(text);
+            printStatus(text);
         }
     }
 
-    public boolean agrees(String question) {
+    public boolean confirm(String question) {
         errors.print(PlainText.line(question) + " [y/N] ");
         byte[] answer = new Lines(in, "the answer", stop).next();
         return answer != null && new String(answer, UTF_8).strip().matches("(?i)y|yes");

@@ -19,7 +19,7 @@ public final class Units {
 
     private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,18}) ?(?:([kmgt])(b|ib?)?|b)?");
-    private static final Pattern SPAN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+    private static final Pattern DURATION_PATTERN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
     private Units() {}
 
@@ -53,8 +53,8 @@ public final class Units {
         return number * unit;
     }
 
-    public static Duration parseSpan(String text) {
-        Matcher span = SPAN.matcher(text);
+    public static Duration parseDuration(String text) {
+        Matcher span = DURATION_PATTERN.matcher(text);
         if (!span.matches()) {
             throw new IllegalArgumentException(
                     "'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
@@ -71,8 +71,8 @@ public final class Units {
 
     /** Parses a timestamp with a zone offset, or a relative time. For example, "90m" means 90 minutes ago. */
     public static Instant parseTime(String text) {
-        if (SPAN.matcher(text).matches()) {
-            Instant then = Instant.now().minus(parseSpan(text));
+        if (DURATION_PATTERN.matcher(text).matches()) {
+            Instant then = Instant.now().minus(parseDuration(text));
             return then.isBefore(Instant.EPOCH) ? Instant.EPOCH : then;
         }
         try {

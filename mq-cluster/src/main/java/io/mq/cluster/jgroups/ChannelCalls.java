@@ -46,15 +46,15 @@ final class ChannelCalls {
     /** Receives ordered requests from other members, in each sender's order. Must not block. */
     @FunctionalInterface
     interface OrderedCallHandler {
-        void take(Address from, byte[] request, Consumer<byte[]> answer);
+        void handleOrdered(Address from, byte[] request, Consumer<byte[]> answer);
     }
 
     private static final Logger LOG = System.getLogger(ChannelCalls.class.getName());
 
     private static final byte REQUEST = 1;
-    private static final byte ANSWER = 2;
+    private static final byte RESPONSE = 2;
     private static final byte ERROR = 3;
-    private static final byte IN_TURN = 4;
+    private static final byte ORDERED_REQUEST = 4;
     private static final int HEADER_BYTES = 1 + Long.BYTES;
 
     /** The size limit of an unordered request. Such requests carry only a few names and numbers. */
@@ -64,16 +64,16 @@ final class ChannelCalls {
      * The size limit of a response. A read of snapshot data returns at most 1 MiB, but the response that lists a
      * snapshot's pieces can be much larger.
      */
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
     /** The limit on pending requests, which is well above what a node needs in normal operation. */
     private static final int PENDING_MAX = 1000;
 
     private final JChannel channel;
-    private final Executor answering;
+    private final Executor handlerExecutor;
     private final CallHandler callHandler;
     private final OrderedCallHandler orderedHandler;
-    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong requestIds = new AtomicLong();
 
     /** The requests that await a response, by request id. */
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -83,10 +83,10 @@ final class ChannelCalls {
 
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
-    /** @param answering the executor that runs the request handler; it may reject tasks */
-    ChannelCalls(JChannel channel, Executor answering, CallHandler callHandler, OrderedCallHandler orderedHandler) {
+    /** @param handlerExecutor the executor that runs the request handler; it may reject tasks */
+    ChannelCalls(JChannel channel, Executor handlerExecutor, CallHandler callHandler, OrderedCallHandler orderedHandler) {
         this.channel = channel;
-        this.answering = answering;
+        this.handlerExecutor = handlerExecutor;
         this.callHandler = callHandler;
         this.orderedHandler = orderedHandler;
     }
@@ -108,8 +108,8 @@ final class ChannelCalls {
      * Like {@link #call}, but the recipient handles these requests in the order sent, and their size is not limited.
      * Blocks under back-pressure from the recipient.
      */
-    CompletableFuture<byte[]> callInTurn(Address to, byte[] request, Duration timeout) {
-        return call(to, IN_TURN, request, timeout);
+    CompletableFuture<byte[]> callOrdered(Address to, byte[] request, Duration timeout) {
+        return call(to, ORDERED_REQUEST, request, timeout);
     }
 
     private CompletableFuture<byte[]> call(Address to, byte kind, byte[] request, Duration timeout) {
@@ -117,16 +117,16 @@ final class ChannelCalls {
             return CompletableFuture.failedFuture(new IOException(
                     "%d requests are already waiting for responses; retry later".formatted(PENDING_MAX)));
         }
-        long number = numbers.incrementAndGet();
+        long requestId = requestIds.incrementAndGet();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         boolean wasMember = members.contains(to);
-        pending.put(number, new Pending(to, answer));
+        pending.put(requestId, new Pending(to, answer));
         try {
-            send(to, kind, number, request);
+            send(to, kind, requestId, request);
             if (wasMember && !members.contains(to)) {
                 // The member left during this call. The view change may have been handled before this request was
                 // registered, so fail the request here.
-                answer.completeExceptionally(gone());
+                answer.completeExceptionally(unreachableError());
             }
         } catch (Exception e) {
             answer.completeExceptionally(
@@ -137,13 +137,13 @@ final class ChannelCalls {
                         failure instanceof TimeoutException
                                 ? new IOException("%s did not respond within %d ms".formatted(to, timeout.toMillis()))
                                 : failure))
-                .whenComplete((bytes, failure) -> pending.remove(number));
+                .whenComplete((bytes, failure) -> pending.remove(requestId));
     }
 
-    private void send(Address to, byte kind, long number, byte[] content) throws Exception {
+    private void send(Address to, byte kind, long requestId, byte[] content) throws Exception {
         byte[] framed = ByteBuffer.allocate(HEADER_BYTES + content.length)
                 .put(kind)
-                .putLong(number)
+                .putLong(requestId)
                 .put(content)
                 .array();
         BytesMessage message = new BytesMessage(to, framed);
@@ -165,71 +165,71 @@ final class ChannelCalls {
         }
         ByteBuffer framed = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
         byte kind = framed.get();
-        long number = framed.getLong();
+        long requestId = framed.getLong();
         byte[] content = new byte[framed.remaining()];
         framed.get(content);
         if (kind == REQUEST) {
-            answer(message.getSrc(), number, content);
+            answer(message.getSrc(), requestId, content);
             return;
         }
-        if (kind == IN_TURN) {
+        if (kind == ORDERED_REQUEST) {
             Address from = message.getSrc();
-            orderedHandler.take(from, content, answer -> reply(from, ANSWER, number, answer));
+            orderedHandler.handleOrdered(from, content, answer -> reply(from, RESPONSE, requestId, answer));
             return;
         }
-        Pending asked = pending.get(number);
-        if (asked == null || !asked.to().equals(message.getSrc())) {
+        Pending pendingRequest = pending.get(requestId);
+        if (pendingRequest == null || !pendingRequest.to().equals(message.getSrc())) {
             LOG.log(Level.DEBUG, "A response from {0} arrived too late", message.getSrc());
-        } else if (kind == ANSWER) {
-            asked.answer().complete(content);
+        } else if (kind == RESPONSE) {
+            pendingRequest.answer().complete(content);
         } else {
-            asked.answer().completeExceptionally(new IOException(new String(content, StandardCharsets.UTF_8)));
+            pendingRequest.answer().completeExceptionally(new IOException(new String(content, StandardCharsets.UTF_8)));
         }
     }
 
-    private void answer(Address from, long number, byte[] request) {
+    private void answer(Address from, long requestId, byte[] request) {
         try {
-            answering.execute(() -> {
+            handlerExecutor.execute(() -> {
                 try {
                     byte[] answer = callHandler.answer(from, request);
-                    if (answer.length > ANSWER_BYTES_MAX) {
+                    if (answer.length > RESPONSE_BYTES_MAX) {
                         throw new IOException("the response of %d bytes is too large; the limit is %d"
-                                .formatted(answer.length, ANSWER_BYTES_MAX));
+                                .formatted(answer.length, RESPONSE_BYTES_MAX));
                     }
-                    reply(from, ANSWER, number, answer);
+                    reply(from, RESPONSE, requestId, answer);
                 } catch (IOException | RuntimeException e) {
                     LOG.log(Level.DEBUG, "A request from another node failed", e);
-                    refuse(from, number, e.getMessage() == null ? e.toString() : e.getMessage());
+                    replyWithError(from, requestId, e.getMessage() == null ? e.toString() : e.getMessage());
                 }
             });
         } catch (RejectedExecutionException e) {
-            refuse(from, number, "the node has too many pending requests");
+            replyWithError(from, requestId, "the node has too many pending requests");
         }
     }
 
-    private void refuse(Address from, long number, String reason) {
-        reply(from, ERROR, number, reason.getBytes(StandardCharsets.UTF_8));
+    private void replyWithError(Address from, long requestId, String reason) {
+        reply(from, ERROR, requestId, reason.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void reply(Address to, byte kind, long number, byte[] content) {
+    private void reply(Address to, byte kind, long requestId, byte[] content) {
         try {
-            send(to, kind, number, content);
+            send(to, kind, requestId, content);
         } catch (Exception e) {
             LOG.log(Level.DEBUG, "Could not send a response to {0}: {1}", to, e.getMessage());
         }
     }
 
     /** Updates the view, and fails the pending requests to members that have left it. */
-    void retain(Collection<Address> present) {
+    void updateView(Collection<Address> present) {
         List<Address> gone =
                 members.stream().filter(member -> !present.contains(member)).toList();
         members = List.copyOf(present);
         pending.values().stream()
-                .filter(asked -> gone.contains(asked.to()))
-                .forEach(asked -> asked.answer().completeExceptionally(gone()));
+                .filter(pendingRequest -> gone.contains(pendingRequest.to()))
+                .forEach(pendingRequest -> pendingRequest.answer().completeExceptionally(unreachableError()));
     }
 
-    private static IOException gone() {
+    private static IOException unreachableError() {
         return new IOException("the node has become unreachable");
     }
 }

@@ -50,7 +50,7 @@ final class ChannelStack {
             throw e;
         } catch (Exception e) {
             if (config.stack().isPresent()) {
-                throw bad(
+                throw invalidStack(
                         config.stack().get(),
                         "is not a valid JGroups stack (%s); start from server-config/jgroups/mq-tcp.xml"
                                 .formatted(e.getMessage()),
@@ -61,7 +61,7 @@ final class ChannelStack {
     }
 
     private static XmlConfigurator stack(ClusterConfig config) throws Exception {
-        String filledIn = filledIn(text(config), config);
+        String filledIn = substituteSettings(text(config), config);
         XmlConfigurator stack =
                 XmlConfigurator.getInstance(new ByteArrayInputStream(filledIn.getBytes(StandardCharsets.UTF_8)));
         config.seeds()
@@ -87,7 +87,7 @@ final class ChannelStack {
         try {
             return Files.readString(path);
         } catch (IOException e) {
-            throw bad(
+            throw invalidStack(
                     path,
                     "cannot be read (%s); specify an existing UTF-8 file that is readable by the user who runs the node"
                             .formatted(e.getClass().getSimpleName()),
@@ -95,22 +95,22 @@ final class ChannelStack {
         }
     }
 
-    private static StartupException bad(Path path, String complaint, Exception cause) {
+    private static StartupException invalidStack(Path path, String problem, Exception cause) {
         return new StartupException(
-                StartupFailure.BAD_CONFIGURATION, "mq.cluster.stack=%s %s".formatted(path, complaint), cause);
+                StartupFailure.BAD_CONFIGURATION, "mq.cluster.stack=%s %s".formatted(path, problem), cause);
     }
 
     /**
      * Replaces the placeholders in the stack's XML with this node's settings. JGroups could resolve them from system
      * properties, but then several nodes in one JVM could not have different settings.
      */
-    private static String filledIn(String stack, ClusterConfig config) {
+    private static String substituteSettings(String stack, ClusterConfig config) {
         return stack.replace("${mq.cluster.host}", config.address().host())
                 .replace("${mq.cluster.port}", Integer.toString(config.address().port()))
-                .replace("${mq.cluster.seeds}", shown(config.seeds()));
+                .replace("${mq.cluster.seeds}", formatSeeds(config.seeds()));
     }
 
-    private static String shown(ClusterSeeds seeds) {
+    private static String formatSeeds(ClusterSeeds seeds) {
         return seeds.name()
                 .map(HostAndPort::host)
                 .orElseGet(() -> seeds.addresses().stream()
@@ -129,7 +129,7 @@ final class ChannelStack {
                     StartupFailure.BAD_CONFIGURATION,
                     "mq.cluster.tls.keystore is set, but the stack in mq.cluster.stack has no TCP, which TLS requires; use TCP as its transport");
         }
-        if (certificates.stage().takesPlain()) {
+        if (certificates.stage().acceptsPlaintext()) {
             transport.setSocketFactory(new MixedSockets(certificates));
             return;
         }

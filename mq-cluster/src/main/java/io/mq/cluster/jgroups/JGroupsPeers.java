@@ -41,8 +41,8 @@ public final class JGroupsPeers implements Peers {
     private static final byte INTRODUCTION = 1;
     private static final byte REQUEST = 2;
 
-    private static final int ANSWERING_THREADS = 4;
-    private static final int ANSWERS_WAITING_MAX = 1000;
+    private static final int HANDLER_THREADS = 4;
+    private static final int QUEUED_REQUESTS_MAX = 1000;
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
     private static final long STOP_SECONDS = 2;
 
@@ -57,7 +57,7 @@ public final class JGroupsPeers implements Peers {
     private final ChannelCalls calls;
 
     /** Runs request handlers. Handlers block on the disk and on other nodes, which JGroups threads must not do. */
-    private final ExecutorService answering;
+    private final ExecutorService handlerExecutor;
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
 
@@ -65,7 +65,7 @@ public final class JGroupsPeers implements Peers {
      * The last known address of each node that has left the JGroups view, by node id. Such a node may still be a Raft
      * leader, so proposals are still forwarded to it.
      */
-    private final Map<String, Address> lost = new ConcurrentHashMap<>();
+    private final Map<String, Address> departedAddresses = new ConcurrentHashMap<>();
 
     /** The reason why this node must leave the cluster, or null. */
     private final AtomicReference<String> refusal = new AtomicReference<>();
@@ -78,9 +78,9 @@ public final class JGroupsPeers implements Peers {
         this.channel = channel;
         this.self = self;
         this.handler = handler;
-        this.answering = ClusterThreads.few("mq-cluster-answers", ANSWERING_THREADS, ANSWERS_WAITING_MAX);
+        this.handlerExecutor = ClusterThreads.boundedPool("mq-cluster-answers", HANDLER_THREADS, QUEUED_REQUESTS_MAX);
         this.calls = new ChannelCalls(
-                channel, answering, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
+                channel, handlerExecutor, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
         channel.setReceiver(new Incoming());
     }
 
@@ -93,7 +93,7 @@ public final class JGroupsPeers implements Peers {
         JGroupsPeers peers = new JGroupsPeers(ChannelStack.channel(config).setName(self.nodeId()), self, handler);
         try {
             peers.channel.connect(CLUSTER);
-            peers.requireOwnName();
+            peers.requireUniqueNodeId();
             return peers;
         } catch (IOException | RuntimeException e) {
             peers.close();
@@ -108,7 +108,7 @@ public final class JGroupsPeers implements Peers {
      * Fails if another node already uses this node's id. To find out, waits until every member has sent its node
      * information or has timed out.
      */
-    private void requireOwnName() {
+    private void requireUniqueNodeId() {
         introduceTo(view).join();
         isConnected = true;
         if (refusal.get() != null) {
@@ -123,15 +123,15 @@ public final class JGroupsPeers implements Peers {
             view = next.getMembers();
             known.forEach((member, info) -> {
                 if (!view.contains(member)) {
-                    lost.put(info.nodeId(), member);
+                    departedAddresses.put(info.nodeId(), member);
                 }
             });
             known.keySet().retainAll(view);
-            calls.retain(view);
+            calls.updateView(view);
             LOG.log(Level.INFO, "Nodes that are there: {0}", next);
             handler.changed();
             try {
-                answering.execute(() -> {
+                handlerExecutor.execute(() -> {
                     var unused = introduceTo(view);
                 });
             } catch (RejectedExecutionException e) {
@@ -153,7 +153,7 @@ public final class JGroupsPeers implements Peers {
                 .map(member -> calls.call(member, introduction, INTRODUCTION_TIMEOUT)
                         .handle((answer, failure) -> {
                             if (failure == null) {
-                                met(member, answer);
+                                onNodeInfo(member, answer);
                             } else {
                                 LOG.log(Level.DEBUG, "{0} did not identify itself: {1}", member, failure);
                             }
@@ -162,11 +162,11 @@ public final class JGroupsPeers implements Peers {
                 .toArray(CompletableFuture[]::new));
     }
 
-    private void met(Address member, byte[] introduction) {
+    private void onNodeInfo(Address member, byte[] introduction) {
         try {
             NodeInfo info = NodeInfo.decode(introduction);
-            if (info.nodeId().equals(self.nodeId()) && isBefore(member, info, channel.getAddress(), self)) {
-                giveWay(info);
+            if (info.nodeId().equals(self.nodeId()) && winsIdConflict(member, info, channel.getAddress(), self)) {
+                leaveAsDuplicate(info);
             } else if (!info.equals(known.put(member, info))) {
                 if (isTooOld(info)) {
                     LOG.log(Level.WARNING, info.whyTooOld(self.reachedLevel()));
@@ -189,7 +189,7 @@ public final class JGroupsPeers implements Peers {
      * Returns whether {@code member} wins a node id conflict with {@code other}. If only one of them already belongs to
      * a cluster, that node wins. Otherwise the node that is first in the view wins.
      */
-    private boolean isBefore(Address member, NodeInfo info, Address other, NodeInfo otherInfo) {
+    private boolean winsIdConflict(Address member, NodeInfo info, Address other, NodeInfo otherInfo) {
         if (info.cluster().isPresent() != otherInfo.cluster().isPresent()) {
             return info.cluster().isPresent();
         }
@@ -202,7 +202,7 @@ public final class JGroupsPeers implements Peers {
         return position < 0 ? Integer.MAX_VALUE : position;
     }
 
-    private void giveWay(NodeInfo other) {
+    private void leaveAsDuplicate(NodeInfo other) {
         String reason =
                 "a node named '%s' is already running at %s; give each node a unique --node-id, or stop that node first"
                         .formatted(other.nodeId(), other.clusterAddress());
@@ -217,7 +217,7 @@ public final class JGroupsPeers implements Peers {
         }
         byte[] content = Arrays.copyOfRange(bytes, 1, bytes.length);
         if (bytes[0] == INTRODUCTION) {
-            met(from, content);
+            onNodeInfo(from, content);
             NodeInfo info = known.get(from);
             return info != null && isTooOld(info) ? answerTooOld(from) : self.encoded();
         }
@@ -252,7 +252,7 @@ public final class JGroupsPeers implements Peers {
                 members.merge(
                         info.nodeId(),
                         member,
-                        (earlier, later) -> isBefore(later, info, earlier, info(earlier)) ? later : earlier);
+                        (earlier, later) -> winsIdConflict(later, info, earlier, info(earlier)) ? later : earlier);
             }
         }
         return members;
@@ -291,7 +291,7 @@ public final class JGroupsPeers implements Peers {
         }
         if (member.equals(channel.getAddress())) {
             return ClusterThreads.call(
-                    answering,
+                    handlerExecutor,
                     () -> handler.answer(request),
                     () -> new IOException("the node has too many pending requests"));
         }
@@ -300,15 +300,15 @@ public final class JGroupsPeers implements Peers {
 
     @Override
     public CompletableFuture<byte[]> propose(String nodeId, byte[] proposal) {
-        Address member = members().getOrDefault(nodeId, lost.get(nodeId));
+        Address member = members().getOrDefault(nodeId, departedAddresses.get(nodeId));
         return member == null
                 ? CompletableFuture.failedFuture(new IOException("node '%s' is unreachable".formatted(nodeId)))
-                : calls.callInTurn(member, proposal, PROPOSAL_TIMEOUT);
+                : calls.callOrdered(member, proposal, PROPOSAL_TIMEOUT);
     }
 
     @Override
     public void close() {
         channel.close();
-        ClusterThreads.stop(answering, STOP_SECONDS);
+        ClusterThreads.stop(handlerExecutor, STOP_SECONDS);
     }
 }

@@ -23,7 +23,7 @@ final class MixedSockets extends DefaultSocketFactory {
      * How long to wait for the first byte of a new connection. The wait blocks a JGroups thread. That is acceptable,
      * because JGroups itself waits just as long on that thread for a new peer to send its address.
      */
-    private static final int SILENCE_MILLIS_MAX = 2_000;
+    private static final int FIRST_BYTE_TIMEOUT_MILLIS = 2_000;
 
     private final SSLSocketFactory tls;
 
@@ -68,7 +68,7 @@ final class MixedSockets extends DefaultSocketFactory {
         /** Returns the first byte, or -1 if the peer closed the connection without sending any. */
         int peek() throws IOException {
             in = new PushbackInputStream(super.getInputStream());
-            setSoTimeout(SILENCE_MILLIS_MAX);
+            setSoTimeout(FIRST_BYTE_TIMEOUT_MILLIS);
             int first = in.read();
             setSoTimeout(0);
             if (first >= 0) {

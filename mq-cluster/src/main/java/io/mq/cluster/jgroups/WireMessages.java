@@ -42,7 +42,7 @@ final class WireMessages extends MessageFactory {
         }
     }
 
-    private static void requireModest(int length) throws IOException {
+    private static void requireWithinLimit(int length) throws IOException {
         if (length > BYTES_MAX) {
             throw new IOException(
                     "a message of %d bytes is not accepted; the limit is %d".formatted(length, BYTES_MAX));
@@ -59,7 +59,7 @@ final class WireMessages extends MessageFactory {
         @Override
         public void readPayload(DataInput in) throws IOException {
             int bytes = in.readInt();
-            requireModest(bytes);
+            requireWithinLimit(bytes);
             if (bytes >= 0) {
                 byte[] read = new byte[bytes];
                 in.readFully(read);
@@ -84,7 +84,7 @@ final class WireMessages extends MessageFactory {
         @Override
         public void readPayload(DataInput in) throws IOException {
             length = in.readInt();
-            requireModest(length);
+            requireWithinLimit(length);
             if (length > 0) {
                 array = new byte[length];
                 in.readFully(array);

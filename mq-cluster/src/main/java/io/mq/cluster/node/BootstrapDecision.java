@@ -55,22 +55,22 @@ sealed interface BootstrapDecision {
         if (self.hasData()) {
             return new Form();
         }
-        Optional<NodeInfo> holder = present.stream().filter(NodeInfo::hasData).findFirst();
-        if (holder.isPresent()) {
+        Optional<NodeInfo> nodeWithData = present.stream().filter(NodeInfo::hasData).findFirst();
+        if (nodeWithData.isPresent()) {
             return new Wait("node %s is about to form the cluster"
-                    .formatted(holder.get().nodeId()));
+                    .formatted(nodeWithData.get().nodeId()));
         }
         return config.seeds().name().isPresent()
-                ? byNumber(self, present, unknown, config.size())
-                : byList(self, present, config.seeds());
+                ? decideByClusterSize(self, present, unknown, config.size())
+                : decideBySeeds(self, present, config.seeds());
     }
 
-    private static BootstrapDecision byList(NodeInfo self, List<NodeInfo> present, ClusterSeeds seeds) {
+    private static BootstrapDecision decideBySeeds(NodeInfo self, List<NodeInfo> present, ClusterSeeds seeds) {
         List<String> addresses =
                 seeds.addresses().stream().map(HostAndPort::toString).toList();
-        Set<String> there = present.stream().map(NodeInfo::clusterAddress).collect(Collectors.toSet());
+        Set<String> reachable = present.stream().map(NodeInfo::clusterAddress).collect(Collectors.toSet());
         List<String> missing =
-                addresses.stream().filter(address -> !there.contains(address)).toList();
+                addresses.stream().filter(address -> !reachable.contains(address)).toList();
         return missing.isEmpty()
                 ? formAt(addresses.get(0), self)
                 : new Wait(
@@ -82,17 +82,17 @@ sealed interface BootstrapDecision {
      * Makes the decision for DNS discovery, where only the number of nodes is configured. Exactly that number must be
      * reachable. With an extra node, two nodes could see different subsets and each form a cluster.
      */
-    private static BootstrapDecision byNumber(NodeInfo self, List<NodeInfo> present, int unknown, int size) {
-        int there = present.size() + unknown;
-        if (there < size) {
+    private static BootstrapDecision decideByClusterSize(NodeInfo self, List<NodeInfo> present, int unknown, int size) {
+        int reachable = present.size() + unknown;
+        if (reachable < size) {
             return new Wait(
                     "no existing cluster was found; to form a new one, %d nodes must be reachable (mq.cluster.size), and %d %s"
-                            .formatted(size, there, there == 1 ? "is" : "are"));
+                            .formatted(size, reachable, reachable == 1 ? "is" : "are"));
         }
-        if (there > size) {
+        if (reachable > size) {
             return new Wait(
                     "no existing cluster was found, and %d nodes are too many to form a new one (mq.cluster.size=%d); stop the extra nodes, and restart them after the cluster has formed"
-                            .formatted(there, size));
+                            .formatted(reachable, size));
         }
         if (unknown > 0) {
             return new Wait("%d of the nodes have not identified themselves yet".formatted(unknown));

@@ -72,13 +72,13 @@ final class ChecksumMonitor {
 
     /** Creates the monitor, and loads any divergence recorded before the last restart. */
     static ChecksumMonitor open(String shard, ShardData data, Supplier<Peers> peers, Watermark divergence) {
-        ChecksumMonitor watch = new ChecksumMonitor(shard, data, peers, divergence);
+        ChecksumMonitor monitor = new ChecksumMonitor(shard, data, peers, divergence);
         try {
-            watch.divergedIndex = divergence.read();
+            monitor.divergedIndex = divergence.read();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return watch;
+        return monitor;
     }
 
     /** Encodes the response to {@link NodeRequest.AskChecksums}. */
@@ -120,7 +120,7 @@ final class ChecksumMonitor {
                 }
             });
             answers.clear();
-            note(ChecksumComparison.of(own, others, replicas.size()));
+            handleComparison(ChecksumComparison.of(own, others, replicas.size()));
         }
     }
 
@@ -134,7 +134,7 @@ final class ChecksumMonitor {
         }
     }
 
-    private void note(ChecksumComparison comparison) throws IOException {
+    private void handleComparison(ChecksumComparison comparison) throws IOException {
         if (comparison.kind() == ChecksumComparison.Kind.DISPUTED && dispute.isEmpty() && retries++ < DISPUTE_RETRIES) {
             return;
         }

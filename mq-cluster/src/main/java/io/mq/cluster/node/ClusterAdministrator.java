@@ -41,9 +41,9 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** How long to wait for a change to be committed through Raft. */
-    private static final Duration AGREEMENT = Duration.ofSeconds(12);
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(12);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ExecutorService operations;
 
@@ -53,7 +53,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     private volatile Connection connection;
 
     ClusterAdministrator() {
-        this.operations = ClusterThreads.few("mq-cluster-operations", THREADS, WAITING_MAX);
+        this.operations = ClusterThreads.boundedPool("mq-cluster-operations", THREADS, WAITING_MAX);
     }
 
     void connected(Peers peers, Supplier<NodeInfo> self) {
@@ -62,7 +62,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
 
     @Override
     public CompletableFuture<ClusterDescription> describe() {
-        return submit(() -> look().description());
+        return submit(() -> observeCluster().description());
     }
 
     /**
@@ -87,11 +87,11 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> drain(String nodeId) {
         return submit(() -> {
-            ObservedCluster observed = look();
+            ObservedCluster observed = observeCluster();
             requirePresent(observed, nodeId);
             for (String shard : observed.shards()) {
                 Optional<String> voter = observed.voterOf(shard, nodeId);
-                if (voter.isPresent() && !observed.canAgreeWithout(shard, voter.get(), observed.voterCount(shard))) {
+                if (voter.isPresent() && !observed.hasMajorityWithout(shard, voter.get(), observed.voterCount(shard))) {
                     throw BrokerException.of(
                             Reason.MAJORITY_AT_RISK,
                             "without node '%s', the cluster would lose its majority: too few of the %d voters are reachable; bring them back first"
@@ -104,12 +104,12 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 throw notReady("all other nodes are draining, so no node could lead; resume one of them first");
             }
             ask(nodeId, new NodeRequest.SetDraining(true), TIMEOUT);
-            return awaitThat(
+            return awaitCondition(
                             next -> next.presentNode(nodeId)
                                             .filter(NodeInfo::isDraining)
                                             .isPresent()
                                     && next.shards().stream()
-                                            .allMatch(shard -> isLed(
+                                            .allMatch(shard -> hasReadyLeader(
                                                     next,
                                                     shard,
                                                     leader -> !leader.nodeId().equals(nodeId))),
@@ -121,9 +121,9 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> resume(String nodeId) {
         return submit(() -> {
-            requirePresent(look(), nodeId);
+            requirePresent(observeCluster(), nodeId);
             ask(nodeId, new NodeRequest.SetDraining(false), TIMEOUT);
-            return awaitThat(
+            return awaitCondition(
                             next -> next.presentNode(nodeId)
                                     .filter(node -> !node.isDraining())
                                     .isPresent(),
@@ -135,7 +135,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> remove(String nodeId) {
         return submit(() -> {
-            ObservedCluster observed = look();
+            ObservedCluster observed = observeCluster();
             if (!observed.members().contains(nodeId)) {
                 throw noSuchNode(observed, nodeId);
             }
@@ -146,7 +146,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                         .ifPresent(voter -> requireMajorityWithout(observed, shard, voter, nodeId));
             }
             replicas.forEach(this::remove);
-            ObservedCluster after = awaitThat(
+            ObservedCluster after = awaitCondition(
                     next -> next.shards().containsAll(replicas.keySet())
                             && !next.members().contains(nodeId),
                     "node '%s' was removed, but not all nodes have seen the change yet".formatted(nodeId));
@@ -161,7 +161,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
 
     private static void requireMajorityWithout(ObservedCluster observed, String shard, String voter, String nodeId) {
         int left = observed.voterCount(shard) - 1;
-        if (left == 0 || !observed.canAgreeWithout(shard, voter, left)) {
+        if (left == 0 || !observed.hasMajorityWithout(shard, voter, left)) {
             throw BrokerException.of(
                     Reason.MAJORITY_AT_RISK,
                     "without node '%s', %d voters would be left, and too few of them are reachable to form a majority; add or bring back other nodes first"
@@ -170,33 +170,33 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     }
 
     private void remove(String shard, String replica) {
-        ObservedCluster observed = look();
+        ObservedCluster observed = observeCluster();
         if (leader(observed, shard).peerId().equals(replica)) {
             handOverFrom(observed, shard, replica);
         }
-        ask(leader(look(), shard).nodeId(), new NodeRequest.Remove(shard, replica), AGREEMENT);
+        ask(leader(observeCluster(), shard).nodeId(), new NodeRequest.Remove(shard, replica), COMMIT_TIMEOUT);
     }
 
     private void handOverFrom(ObservedCluster observed, String shard, String voter) {
         Set<String> answering =
                 observed.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         String next = observed.shard(shard)
-                .flatMap(status -> status.nearest(answering))
+                .flatMap(status -> status.mostUpToDateVoter(answering))
                 .orElseThrow(() -> notReady("no follower is known to have caught up with the leader"));
         handOver(observed, shard, next);
-        awaitThat(
-                after -> isLed(after, shard, leader -> !leader.peerId().equals(voter)),
+        awaitCondition(
+                after -> hasReadyLeader(after, shard, leader -> !leader.peerId().equals(voter)),
                 "leadership has not been transferred yet");
     }
 
     private void handOver(ObservedCluster observed, String shard, String peerId) {
-        ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), AGREEMENT);
+        ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), COMMIT_TIMEOUT);
     }
 
     @Override
     public CompletableFuture<ClusterDescription> transfer(String shard, String nodeId) {
         return submit(() -> {
-            ObservedCluster observed = look();
+            ObservedCluster observed = observeCluster();
             if (!observed.shards().contains(shard)) {
                 throw BrokerException.of(
                         Reason.SHARD_NOT_FOUND,
@@ -223,8 +223,8 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
             if (!leader(observed, shard).nodeId().equals(nodeId)) {
                 handOver(observed, shard, next.peerId());
             }
-            return awaitThat(
-                            after -> isLed(
+            return awaitCondition(
+                            after -> hasReadyLeader(
                                     after, shard, leader -> leader.nodeId().equals(nodeId)),
                             "node '%s' is not the leader yet".formatted(nodeId))
                     .description();
@@ -234,7 +234,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     @Override
     public CompletableFuture<ClusterDescription> upgrade() {
         return submit(() -> {
-            ObservedCluster observed = look();
+            ObservedCluster observed = observeCluster();
             observed.memberWithout(FeatureLevels.NEWEST).ifPresent(nodeId -> {
                 throw notReady(
                         "node '%s' is unreachable, or runs a version of mq that does not support feature level %d; start this version on that node, or remove the node"
@@ -244,9 +244,9 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                 ask(
                         leader(observed, shard).nodeId(),
                         new NodeRequest.RaiseLevel(shard, FeatureLevels.NEWEST),
-                        AGREEMENT);
+                        COMMIT_TIMEOUT);
             }
-            return awaitThat(
+            return awaitCondition(
                             next -> next.self().reachedLevel() >= FeatureLevels.NEWEST,
                             "the feature level is being raised, but this node has not applied the change yet")
                     .description();
@@ -261,7 +261,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
                         Reason.BROKER_BUSY, "too many cluster operations are in progress; wait for them to finish"));
     }
 
-    private ObservedCluster look() {
+    private ObservedCluster observeCluster() {
         Connection current = connection;
         if (current == null) {
             throw BrokerException.notLeading("this node is not connected to its cluster yet; retry");
@@ -297,31 +297,31 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
     }
 
     /** Returns whether the shard's leader matches the predicate and has applied all entries of earlier terms. */
-    private static boolean isLed(ObservedCluster observed, String shard, Predicate<NodeInfo> leader) {
+    private static boolean hasReadyLeader(ObservedCluster observed, String shard, Predicate<NodeInfo> leader) {
         return observed.shard(shard).filter(ShardStatus::isLeading).isPresent()
                 && observed.leader(shard).filter(leader).isPresent();
     }
 
     /** Polls the cluster until the condition holds. Throws with the given message after a timeout. */
-    private ObservedCluster awaitThat(Predicate<ObservedCluster> condition, String otherwise) {
-        long end = System.nanoTime() + AGREEMENT.toNanos();
+    private ObservedCluster awaitCondition(Predicate<ObservedCluster> condition, String timeoutMessage) {
+        long end = System.nanoTime() + COMMIT_TIMEOUT.toNanos();
         while (true) {
-            ObservedCluster observed = look();
+            ObservedCluster observed = observeCluster();
             if (condition.test(observed)) {
                 return observed;
             }
             if (System.nanoTime() - end > 0) {
                 throw BrokerException.of(
-                        Reason.OUTCOME_UNKNOWN, otherwise + "; describe the cluster to check the outcome");
+                        Reason.OUTCOME_UNKNOWN, timeoutMessage + "; describe the cluster to check the outcome");
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
-    private void ask(String nodeId, NodeRequest request, Duration patience) {
+    private void ask(String nodeId, NodeRequest request, Duration timeout) {
         try {
             var unused =
-                    connection.peers.ask(nodeId, request.encoded(), patience).join();
+                    connection.peers.ask(nodeId, request.encoded(), timeout).join();
         } catch (CompletionException e) {
             throw notReady("the request to node '%s' failed: %s; describe the cluster, then retry"
                     .formatted(nodeId, e.getCause().getMessage()));

@@ -105,9 +105,9 @@ public record ClusterConfig(
             Configuration configuration, Setting<HostAndPort> setting, HostAndPort address) {
         HostAndPort given = configuration.get(setting);
         if (given.port() == 0) {
-            throw bad(setting, given, "has no fixed port", new HostAndPort(given.host(), usualPort(setting)));
+            throw invalidAddress(setting, given, "has no fixed port", new HostAndPort(given.host(), defaultPort(setting)));
         }
-        if (given.host().isEmpty() || isAny(given.host())) {
+        if (given.host().isEmpty() || isWildcardAddress(given.host())) {
             return new HostAndPort(address.host(), given.port());
         }
         if (!configuration.isGiven(setting) && address.isLoopback()) {
@@ -116,7 +116,7 @@ public record ClusterConfig(
             return new HostAndPort(address.host(), given.port());
         }
         if (given.isLoopback() && !address.isLoopback()) {
-            throw bad(
+            throw invalidAddress(
                     setting,
                     given,
                     "is reachable only from this machine, unlike mq.cluster.addr=" + address,
@@ -125,19 +125,19 @@ public record ClusterConfig(
         return given;
     }
 
-    private static int usualPort(Setting<HostAndPort> setting) {
+    private static int defaultPort(Setting<HostAndPort> setting) {
         return setting.parser().apply(setting.defaultText()).port();
     }
 
-    private static StartupException bad(
-            Setting<HostAndPort> setting, HostAndPort given, String complaint, HostAndPort better) {
+    private static StartupException invalidAddress(
+            Setting<HostAndPort> setting, HostAndPort given, String problem, HostAndPort suggestion) {
         return new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
                 "%s=%s %s; the other nodes of the cluster forward calls to this address, so set one that they can reach, such as %s"
-                        .formatted(setting.key(), given, complaint, better));
+                        .formatted(setting.key(), given, problem, suggestion));
     }
 
-    private static boolean isAny(String host) {
+    private static boolean isWildcardAddress(String host) {
         return host.equals("0.0.0.0") || host.equals("::");
     }
 

@@ -52,7 +52,7 @@ final class ClusterMaintenance {
     private final RemovalDetector removal;
 
     /** The peer ids of the other nodes that were reachable in the previous step. */
-    private Set<String> seen = Set.of();
+    private Set<String> previouslyReachable = Set.of();
 
     /** The reachable peers to which a Ratis connection has already been opened. */
     private final Set<String> connected = new HashSet<>();
@@ -63,7 +63,7 @@ final class ClusterMaintenance {
     private volatile Optional<ClusterIdentity> identity;
 
     private volatile String problem = "";
-    private volatile String behind = "";
+    private volatile String snapshotProblem = "";
     private volatile int presentNodes;
 
     ClusterMaintenance(
@@ -90,20 +90,20 @@ final class ClusterMaintenance {
         this.removal = new RemovalDetector(peers, nanoClock);
     }
 
-    /** @param isWell whether this node's storage is healthy enough for it to lead */
-    void step(boolean isWell) throws IOException {
+    /** @param isStorageHealthy whether this node's storage is healthy enough for it to lead */
+    void step(boolean isStorageHealthy) throws IOException {
         // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
-        boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isBehind);
-        noteFitness(isWell && !isBehind && shards.stream().allMatch(ReplicaMaintenance::isFit));
-        noteLevel();
-        behind = isBehind ? FETCHING_SNAPSHOT : "";
+        boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isFetchingSnapshot);
+        updateFitness(isStorageHealthy && !isBehind && shards.stream().allMatch(ReplicaMaintenance::isFit));
+        updateFeatureLevel();
+        snapshotProblem = isBehind ? FETCHING_SNAPSHOT : "";
         List<NodeInfo> present = peers.present();
         presentNodes = present.size();
         if (identity.isEmpty()) {
-            takeFirstStep(present);
+            bootstrap(present);
         }
         if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
-            takePart(present);
+            participate(present);
         }
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
             problem = WAS_REMOVED;
@@ -115,7 +115,7 @@ final class ClusterMaintenance {
         peers.announce(next);
     }
 
-    private void noteFitness(boolean isFit) {
+    private void updateFitness(boolean isFit) {
         if (self.isFit() != isFit) {
             LOG.log(
                     Level.INFO,
@@ -126,7 +126,7 @@ final class ClusterMaintenance {
         }
     }
 
-    private void noteLevel() {
+    private void updateFeatureLevel() {
         int reached =
                 shards.stream().mapToInt(ReplicaMaintenance::featureLevel).min().orElseThrow();
         if (self.reachedLevel() != reached) {
@@ -144,14 +144,14 @@ final class ClusterMaintenance {
         }
     }
 
-    private void takeFirstStep(List<NodeInfo> present) throws IOException {
+    private void bootstrap(List<NodeInfo> present) throws IOException {
         BootstrapDecision step = BootstrapDecision.of(self, present, peers.unknown(), config);
         if (step instanceof BootstrapDecision.Form) {
             UUID cluster = UUID.randomUUID();
-            become(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
+            saveIdentity(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
             LOG.log(Level.INFO, "Forming cluster {0}", cluster);
         } else if (step instanceof BootstrapDecision.Join join) {
-            become(new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
+            saveIdentity(new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
             LOG.log(Level.INFO, "Joining cluster {0}", join.cluster());
         } else if (step instanceof BootstrapDecision.Wait wait && !wait.reason().equals(problem)) {
             problem = wait.reason();
@@ -160,23 +160,23 @@ final class ClusterMaintenance {
     }
 
     /** Changes this node's cluster identity. The new identity is made durable before anything can depend on it. */
-    private void become(ClusterIdentity next) throws IOException {
+    private void saveIdentity(ClusterIdentity next) throws IOException {
         next.save(directory);
         identity = Optional.of(next);
     }
 
-    private void takePart(List<NodeInfo> present) throws IOException {
+    private void participate(List<NodeInfo> present) throws IOException {
         ClusterIdentity current = identity.orElseThrow();
         if (!ratis.isStarted()) {
             ratis.start(current.cluster());
         }
         for (ReplicaMaintenance shard : shards) {
-            if (!shard.isHere()) {
+            if (!shard.hasReplica()) {
                 if (current.standing() == Standing.MEMBER) {
                     problem = LOG_IS_GONE;
                     return;
                 }
-                shard.begin(current.standing());
+                shard.createReplica(current.standing());
             }
         }
         if (self.cluster().isEmpty()) {
@@ -189,38 +189,38 @@ final class ClusterMaintenance {
         if (removal.isRemoved()) {
             leave();
         } else {
-            takePart(current, members);
+            participate(current, members);
         }
     }
 
-    private void takePart(ClusterIdentity current, List<NodeInfo> members) throws IOException {
+    private void participate(ClusterIdentity current, List<NodeInfo> members) throws IOException {
         problem = "";
         Map<String, ShardStatus> open = new TreeMap<>();
         for (ReplicaMaintenance shard : shards) {
             shard.step(self, members, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
         }
         boolean isMember = current.standing() == Standing.MEMBER;
-        removal.step(self, members, unheard(open, isMember));
-        if (!isMember && isAll(open, status -> isReplica(status) && status.isSettled())) {
-            become(current.with(Standing.MEMBER));
+        removal.step(self, members, shardsWithoutLeader(open, isMember));
+        if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
+            saveIdentity(current.with(Standing.MEMBER));
         }
-        welcome(members);
+        reconnectReturnedNodes(members);
         // Consider only nodes that hold a replica. A removed node may still be first in the JGroups view. It would then
         // count as the cluster coordinator, but do none of the coordinator's work.
-        List<NodeInfo> counted = members.stream()
+        List<NodeInfo> replicaNodes = members.stream()
                 .filter(node -> open.values().stream()
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
                 .toList();
-        connect(counted);
-        coordinator.step(self.nodeId(), counted, open);
-        voters.step(self.nodeId(), counted, open);
+        connect(replicaNodes);
+        coordinator.step(self.nodeId(), replicaNodes, open);
+        voters.step(self.nodeId(), replicaNodes, open);
     }
 
     /**
      * Returns the shards from which this node may have been removed. These are shards that it has joined, but where it
      * now knows no leader or is no longer a running replica.
      */
-    private Set<String> unheard(Map<String, ShardStatus> open, boolean isMember) {
+    private Set<String> shardsWithoutLeader(Map<String, ShardStatus> open, boolean isMember) {
         return shards.stream()
                 .map(ReplicaMaintenance::shard)
                 .filter(shard -> {
@@ -236,22 +236,22 @@ final class ClusterMaintenance {
         return status.replicas().contains(self.peerId());
     }
 
-    private boolean isAll(Map<String, ShardStatus> open, Predicate<ShardStatus> condition) {
+    private boolean allShardsMatch(Map<String, ShardStatus> open, Predicate<ShardStatus> condition) {
         return open.size() == shards.size() && open.values().stream().allMatch(condition);
     }
 
     /** Makes Ratis reconnect to nodes that have become reachable again. */
-    private void welcome(List<NodeInfo> members) {
-        Set<String> there = othersOf(members);
-        there.stream().filter(peer -> !seen.contains(peer)).forEach(links::reconnect);
-        seen = there;
+    private void reconnectReturnedNodes(List<NodeInfo> members) {
+        Set<String> reachable = othersOf(members);
+        reachable.stream().filter(peer -> !previouslyReachable.contains(peer)).forEach(links::reconnect);
+        previouslyReachable = reachable;
     }
 
     /** Opens Ratis connections to the other nodes in advance, so that an election does not have to wait for them. */
-    private void connect(List<NodeInfo> counted) throws IOException {
-        Set<String> there = othersOf(counted);
-        connected.retainAll(there);
-        for (String peer : there) {
+    private void connect(List<NodeInfo> replicaNodes) throws IOException {
+        Set<String> reachable = othersOf(replicaNodes);
+        connected.retainAll(reachable);
+        for (String peer : reachable) {
             if (connected.add(peer)) {
                 links.connect(peer);
             }
@@ -274,10 +274,10 @@ final class ClusterMaintenance {
     /** Records that this node was removed from the cluster, and stops Ratis. */
     void leave() throws IOException {
         if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
-            become(identity.get().with(Standing.REMOVED));
+            saveIdentity(identity.get().with(Standing.REMOVED));
             problem = WAS_REMOVED;
             LOG.log(Level.WARNING, WAS_REMOVED);
-            shards.forEach(ReplicaMaintenance::nobodyLeads);
+            shards.forEach(ReplicaMaintenance::clearLeader);
             ratis.close();
         }
     }
@@ -297,7 +297,7 @@ final class ClusterMaintenance {
         if (problem.equals(WAS_REMOVED)) {
             return List.of(problem);
         }
-        return Stream.concat(Stream.of(problem, behind), shards.stream().map(ReplicaMaintenance::problem))
+        return Stream.concat(Stream.of(problem, snapshotProblem), shards.stream().map(ReplicaMaintenance::problem))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .toList();
@@ -307,6 +307,6 @@ final class ClusterMaintenance {
         return new ClusterStatistics(
                 presentNodes,
                 shards.stream().map(ReplicaMaintenance::statistics).toList(),
-                config.certificates().map(LiveCertificates::end));
+                config.certificates().map(LiveCertificates::expiresAt));
     }
 }

@@ -78,7 +78,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private Set<Long> masterKeys = Set.of();
     private DataDirectory directory;
     private Optional<ClusterIdentity> identity;
-    private NodeInfo first;
+    private NodeInfo initialInfo;
     private RatisNode ratis;
 
     /** The components of each shard. Initially empty, and set before this node connects to other nodes. */
@@ -114,12 +114,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     @Override
     public String nodeId() {
-        NodeInfo current = first;
+        NodeInfo current = initialInfo;
         return current == null ? config.nodeId() : current.nodeId();
     }
 
     @Override
-    public void hasMasterKeys(Set<Long> ids) {
+    public void setMasterKeyIds(Set<Long> ids) {
         masterKeys = ids;
     }
 
@@ -147,7 +147,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         String givenId = config.nodeId().isEmpty() ? opened.nodeId() : config.nodeId();
         String nodeId = identity.map(ClusterIdentity::nodeId).orElse(givenId);
         String peerId = identity.map(ClusterIdentity::peerId).orElseGet(() -> ClusterIdentity.newPeerId(nodeId));
-        first = new NodeInfo(
+        initialInfo = new NodeInfo(
                 config.addresses(nodeId),
                 peerId,
                 identity.map(ClusterIdentity::cluster),
@@ -199,7 +199,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
             throw e;
         }
         maintenance = new ClusterMaintenance(
-                config, directory, ratis, shardComponents, connected, first, identity, System::nanoTime);
+                config, directory, ratis, shardComponents, connected, initialInfo, identity, System::nanoTime);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -230,7 +230,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
         status = serving;
         report = reporting;
-        serving.addProblemsOf(() -> shardComponents.stream()
+        serving.addProblemSource(() -> shardComponents.stream()
                 .flatMap(components -> components.checksums().dispute().stream())
                 .toList());
     }
@@ -238,7 +238,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private Peers connect() {
         try {
             ratis.requireFreePort();
-            return connector.connect(config, first, new Handler());
+            return connector.connect(config, initialInfo, new Handler());
         } catch (IOException e) {
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
@@ -255,19 +255,19 @@ public final class ClusterNode implements NodeMembership, Closeable {
             return;
         }
         try {
-            maintenance.step(isWell());
-            shardComponents.forEach(components -> components.snapshotServer().takeBackIdle());
+            maintenance.step(isStorageHealthy());
+            shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
         } catch (IOException | RuntimeException e) {
             maintenance.failed(e);
         }
     }
 
     /** Returns whether this node can accept publishes and read all of its stored messages. */
-    private boolean isWell() {
+    private boolean isStorageHealthy() {
         BrokerStatus current = status;
         return current == null
                 || (!current.isDiskFull()
-                        && current.damages() == 0
+                        && current.corruptionCount() == 0
                         && current.encryption().isReadable());
     }
 
@@ -282,14 +282,14 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     private void tickSoon() {
-        soon(() -> {
+        runOnMaintenanceThread(() -> {
             if (maintenance != null) {
                 tick();
             }
         });
     }
 
-    private void soon(Runnable task) {
+    private void runOnMaintenanceThread(Runnable task) {
         try {
             ticks.execute(task);
         } catch (RejectedExecutionException e) {
@@ -313,7 +313,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
         @Override
         public void proposed(byte[] proposal, Consumer<byte[]> answer) {
-            proposals.take(proposal, answer);
+            proposals.submit(proposal, answer);
         }
 
         @Override
@@ -322,7 +322,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
             isClosed = true;
             refusal = reason;
             leaderships.forEach(leadership -> leadership.update(false, Optional.empty()));
-            soon(ClusterNode.this::leave);
+            runOnMaintenanceThread(ClusterNode.this::leave);
         }
     }
 
@@ -352,13 +352,13 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
         @Override
         public void setDraining(boolean isDraining) {
-            soon(() -> maintenance.setDraining(isDraining));
+            runOnMaintenanceThread(() -> maintenance.setDraining(isDraining));
         }
 
         @Override
         public void removed(String peerId) {
-            if (peerId.equals(first.peerId())) {
-                soon(this::leave);
+            if (peerId.equals(initialInfo.peerId())) {
+                runOnMaintenanceThread(this::leave);
             }
         }
 
@@ -376,7 +376,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         Map<String, ShardStatus> states = new TreeMap<>();
         for (ShardComponents components : shardComponents) {
             try {
-                if (components.replica().isHere()) {
+                if (components.replica().exists()) {
                     states.put(components.shard(), components.replica().status());
                 }
             } catch (IOException e) {
@@ -400,16 +400,16 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     @Override
-    public boolean isKnownToAll(int featureLevel) {
-        return isSoForAll(node -> node.knownLevel() >= featureLevel);
+    public boolean isLevelSupportedByAll(int featureLevel) {
+        return allNodesMatch(node -> node.knownLevel() >= featureLevel);
     }
 
     @Override
     public boolean isMasterKeyKnownToAll(long masterKeyId) {
-        return isSoForAll(node -> node.masterKeys().contains(masterKeyId));
+        return allNodesMatch(node -> node.masterKeys().contains(masterKeyId));
     }
 
-    private boolean isSoForAll(Predicate<NodeInfo> predicate) {
+    private boolean allNodesMatch(Predicate<NodeInfo> predicate) {
         Peers current = peers;
         if (current == null) {
             return false;
@@ -431,7 +431,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     @Override
-    public Map<String, NodeReport> reportsOfOthers() {
+    public Map<String, NodeReport> fetchPeerReports() {
         return administrator.reportsOfOthers();
     }
 
@@ -456,7 +456,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         if (peers != null) {
             LeadershipHandover.run(
                     shardComponents.stream()
-                            .filter(components -> components.replica().isHere())
+                            .filter(components -> components.replica().exists())
                             .toList(),
                     peers.present());
         }

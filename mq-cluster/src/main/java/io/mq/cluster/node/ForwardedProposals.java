@@ -35,16 +35,16 @@ final class ForwardedProposals implements Closeable {
     private final BooleanSupplier hasSpace;
 
     /** The single-threaded executor of each shard, by shard name. */
-    private final Map<String, ExecutorService> appending;
+    private final Map<String, ExecutorService> executors;
 
     /** @param hasSpace whether this node's disk has space for messages */
     ForwardedProposals(RatisNode node, int shards, BooleanSupplier hasSpace) {
         this.node = node;
         this.hasSpace = hasSpace;
-        this.appending = IntStream.range(0, shards)
+        this.executors = IntStream.range(0, shards)
                 .mapToObj(Integer::toString)
                 .collect(Collectors.toMap(
-                        shard -> shard, shard -> ClusterThreads.few("mq-proposals-" + shard, 1, WAITING_MAX)));
+                        shard -> shard, shard -> ClusterThreads.boundedPool("mq-proposals-" + shard, 1, WAITING_MAX)));
     }
 
     /**
@@ -52,11 +52,11 @@ final class ForwardedProposals implements Closeable {
      *
      * @param answer called once with the {@linkplain ProposalOutcome#encoded encoded outcome}
      */
-    void take(byte[] bytes, Consumer<byte[]> answer) {
+    void submit(byte[] bytes, Consumer<byte[]> answer) {
         Consumer<ProposalOutcome> reported = outcome -> answer.accept(outcome.encoded());
         try {
             ForwardedProposal proposal = ForwardedProposal.decode(bytes);
-            ExecutorService shard = appending.get(proposal.shard());
+            ExecutorService shard = executors.get(proposal.shard());
             if (shard == null) {
                 reported.accept(ProposalOutcome.ENDED);
             } else {
@@ -80,6 +80,6 @@ final class ForwardedProposals implements Closeable {
 
     @Override
     public void close() {
-        appending.values().forEach(executor -> ClusterThreads.stop(executor, STOP_SECONDS));
+        executors.values().forEach(executor -> ClusterThreads.stop(executor, STOP_SECONDS));
     }
 }

@@ -46,21 +46,21 @@ final class LeaderCoordinator {
     private final LongSupplier nanoClock;
 
     /** The request history by shard name. */
-    private final Map<String, Asked> asked = new HashMap<>();
+    private final Map<String, RequestHistory> requestHistories = new HashMap<>();
 
     /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
-    private static final class Asked {
+    private static final class RequestHistory {
 
         /** The term in which the coordinator last triggered an election. It triggers at most one per term. */
-        private long stoodTerm = -1;
+        private long electionTerm = -1;
 
         private long handoverNanos;
-        private long stoodNanos;
+        private long electionNanos;
 
         /** Backdates both timestamps, so that the first requests are not delayed. */
-        Asked(long nowNanos) {
+        RequestHistory(long nowNanos) {
             this.handoverNanos = nowNanos - HANDOVER_INTERVAL.toNanos();
-            this.stoodNanos = nowNanos - ELECTION_REQUEST_INTERVAL.toNanos();
+            this.electionNanos = nowNanos - ELECTION_REQUEST_INTERVAL.toNanos();
         }
     }
 
@@ -79,19 +79,19 @@ final class LeaderCoordinator {
         if (!isCoordinator(self, present)) {
             return;
         }
-        List<ShardReplicas> able = shards.entrySet().stream()
+        List<ShardReplicas> withMajority = shards.entrySet().stream()
                 .filter(shard -> isMajority(voters(present, shard.getValue()), shard.getValue()))
                 .map(shard -> new ShardReplicas(
                         shard.getKey(),
                         new TreeSet<>(shard.getValue().voters()),
                         shard.getValue().leader()))
                 .toList();
-        Set<String> there = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        Set<String> reachable = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         Set<String> unfit = present.stream()
                 .filter(node -> !node.mayLead())
                 .map(NodeInfo::peerId)
                 .collect(Collectors.toSet());
-        for (Nomination nomination : LeaderPlacement.nominate(there, unfit, able)) {
+        for (Nomination nomination : LeaderPlacement.nominate(reachable, unfit, withMajority)) {
             nominate(nomination, present, shards.get(nomination.shard()));
         }
     }
@@ -111,21 +111,21 @@ final class LeaderCoordinator {
     }
 
     private void nominate(Nomination nomination, List<NodeInfo> present, ShardStatus shard) {
-        Asked past = asked.computeIfAbsent(nomination.shard(), name -> new Asked(nanoClock.getAsLong()));
+        RequestHistory history = requestHistories.computeIfAbsent(nomination.shard(), name -> new RequestHistory(nanoClock.getAsLong()));
         String leader = shard.leader().orElse("");
         if (nomination.isHandover()) {
-            handOver(nomination, leader, present, past);
+            handOver(nomination, leader, present, history);
         } else if (!leader.isEmpty()) {
-            replace(nomination.shard(), leader, shard.term(), voters(present, shard), past);
+            replace(nomination.shard(), leader, shard.term(), voters(present, shard), history);
         }
     }
 
-    private void handOver(Nomination nomination, String leader, List<NodeInfo> present, Asked past) {
+    private void handOver(Nomination nomination, String leader, List<NodeInfo> present, RequestHistory history) {
         long now = nanoClock.getAsLong();
-        if (now - past.handoverNanos < HANDOVER_INTERVAL.toNanos()) {
+        if (now - history.handoverNanos < HANDOVER_INTERVAL.toNanos()) {
             return;
         }
-        past.handoverNanos = now;
+        history.handoverNanos = now;
         present.stream()
                 .filter(node -> node.peerId().equals(leader))
                 .findFirst()
@@ -148,13 +148,13 @@ final class LeaderCoordinator {
      * Replaces an unreachable leader. Asks the voter with the most up-to-date log to start an election, because Raft
      * allows every other voter to vote for it. Does nothing if that voter is unhealthy.
      */
-    private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, Asked past) {
+    private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, RequestHistory history) {
         long now = nanoClock.getAsLong();
-        if (term == past.stoodTerm || now - past.stoodNanos < ELECTION_REQUEST_INTERVAL.toNanos()) {
+        if (term == history.electionTerm || now - history.electionNanos < ELECTION_REQUEST_INTERVAL.toNanos()) {
             return;
         }
-        past.stoodTerm = term;
-        past.stoodNanos = now;
+        history.electionTerm = term;
+        history.electionNanos = now;
         Map<NodeInfo, LogEnd> ends = new HashMap<>();
         NodePoll.of(peers, voters, new NodeRequest.AskState(), TIMEOUT, NodeState::decode)
                 .forEach((node, state) -> state.shard(shard).ifPresent(replica -> ends.put(node, replica.end())));
@@ -175,8 +175,8 @@ final class LeaderCoordinator {
     }
 
     /** Sends a request to a node without waiting. A failure is only logged. */
-    static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration patience) {
-        var unused = peers.ask(node.nodeId(), request.encoded(), patience).exceptionally(e -> {
+    static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration timeout) {
+        var unused = peers.ask(node.nodeId(), request.encoded(), timeout).exceptionally(e -> {
             LOG.log(Level.INFO, "The request to node {0} failed: {1}", node.nodeId(), e.getMessage());
             return null;
         });

@@ -55,7 +55,7 @@ final class LeadershipHandover {
     private static CompletableFuture<Void> start(ShardComponents components, Set<String> fit, Set<String> all) {
         try {
             ShardStatus status = components.replica().status();
-            Optional<String> next = status.nearest(fit).or(() -> status.nearest(all));
+            Optional<String> next = status.mostUpToDateVoter(fit).or(() -> status.mostUpToDateVoter(all));
             return status.isLeading() && next.isPresent()
                     ? components.membership().transfer(next.get())
                     : CompletableFuture.completedFuture(null);

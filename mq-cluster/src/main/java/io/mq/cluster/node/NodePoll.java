@@ -25,12 +25,12 @@ final class NodePoll {
 
     /** Sends the request and waits for the responses. Nodes that time out or send an invalid response are omitted. */
     static <T> Map<NodeInfo, T> of(
-            Peers peers, Collection<NodeInfo> nodes, NodeRequest question, Duration patience, Decoder<T> decoder) {
-        byte[] request = question.encoded();
-        Map<NodeInfo, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
-        nodes.forEach(node -> asked.put(node, peers.ask(node.nodeId(), request, patience)));
+            Peers peers, Collection<NodeInfo> nodes, NodeRequest nodeRequest, Duration timeout, Decoder<T> decoder) {
+        byte[] request = nodeRequest.encoded();
+        Map<NodeInfo, CompletableFuture<byte[]>> pending = new LinkedHashMap<>();
+        nodes.forEach(node -> pending.put(node, peers.ask(node.nodeId(), request, timeout)));
         Map<NodeInfo, T> answers = new LinkedHashMap<>();
-        asked.forEach((node, answer) -> {
+        pending.forEach((node, answer) -> {
             try {
                 answers.put(node, decoder.decode(answer.join()));
             } catch (CompletionException | IOException e) {

@@ -20,9 +20,9 @@ final class NodeRequestHandler {
 
     private static final Logger LOG = System.getLogger(NodeRequestHandler.class.getName());
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_RESPONSE = {};
 
-    private static final long AGREEMENT_SECONDS = 10;
+    private static final long COMMIT_TIMEOUT_SECONDS = 10;
 
     private final Map<String, ShardComponents> shardComponents;
     private final int replicationFactor;
@@ -67,24 +67,24 @@ final class NodeRequestHandler {
         } else if (request instanceof NodeRequest.ReadSnapshot read) {
             return components(read.shard()).snapshotServer().read(read);
         } else if (request instanceof NodeRequest.CloseSnapshot close) {
-            components(close.shard()).snapshotServer().takeBack(close.snapshot());
+            components(close.shard()).snapshotServer().release(close.snapshot());
         } else if (request instanceof NodeRequest.Join join) {
             add(join);
-        } else if (request instanceof NodeRequest.StartElection stand) {
-            startElection(stand);
+        } else if (request instanceof NodeRequest.StartElection election) {
+            startElection(election);
         } else if (request instanceof NodeRequest.SetDraining set) {
             node.setDraining(set.isDraining());
         } else if (request instanceof NodeRequest.HandOver handOver) {
-            requireLead(handOver.shard());
+            requireLeader(handOver.shard());
             await(membership(handOver.shard()).transfer(handOver.peerId()));
         } else if (request instanceof NodeRequest.ChangeVoters change) {
-            requireLead(change.shard());
+            requireLeader(change.shard());
             await(membership(change.shard()).changeVoters(change.promoted(), change.demoted()));
         } else if (request instanceof NodeRequest.Remove remove) {
-            requireLead(remove.shard());
+            requireLeader(remove.shard());
             await(membership(remove.shard()).remove(remove.peerId()));
         } else if (request instanceof NodeRequest.RaiseLevel raise) {
-            requireLead(raise.shard());
+            requireLeader(raise.shard());
             await(components(raise.shard())
                     .data()
                     .journal()
@@ -93,7 +93,7 @@ final class NodeRequestHandler {
         } else if (request instanceof NodeRequest.Removed removed) {
             node.removed(removed.peerId());
         }
-        return NOTHING;
+        return EMPTY_RESPONSE;
     }
 
     private ShardComponents components(String shard) throws IOException {
@@ -108,7 +108,7 @@ final class NodeRequestHandler {
         return components(shard).membership();
     }
 
-    private ShardStatus requireLead(String shard) throws IOException {
+    private ShardStatus requireLeader(String shard) throws IOException {
         ShardStatus status = components(shard).replica().status();
         if (!status.isLeading()) {
             throw new IOException("this node does not lead shard %s".formatted(shard));
@@ -116,13 +116,13 @@ final class NodeRequestHandler {
         return status;
     }
 
-    private static void await(CompletableFuture<Void> agreement) throws IOException {
+    private static void await(CompletableFuture<Void> commit) throws IOException {
         try {
-            agreement.get(AGREEMENT_SECONDS, TimeUnit.SECONDS);
+            commit.get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("the replicas have not agreed within %d s".formatted(AGREEMENT_SECONDS), e);
+            throw new IOException("the replicas have not agreed within %d s".formatted(COMMIT_TIMEOUT_SECONDS), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -134,7 +134,7 @@ final class NodeRequestHandler {
      * the new replica replaces the old one.
      */
     private void add(NodeRequest.Join join) throws IOException {
-        ShardStatus status = requireLead(join.shard());
+        ShardStatus status = requireLeader(join.shard());
         requireKnownLevel(join);
         String nodeId = ClusterIdentity.nodeOf(join.peerId());
         Optional<String> lost = status.replicas().stream()
@@ -166,9 +166,9 @@ final class NodeRequestHandler {
      * Starts an election only if this node also sees the leader as unreachable or unhealthy. An election would depose a
      * healthy leader.
      */
-    private void startElection(NodeRequest.StartElection stand) throws IOException {
-        if (node.present().stream().noneMatch(each -> each.peerId().equals(stand.formerLeader()) && each.isFit())) {
-            membership(stand.shard()).startElection(stand.formerLeader());
+    private void startElection(NodeRequest.StartElection election) throws IOException {
+        if (node.present().stream().noneMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {
+            membership(election.shard()).startElection(election.formerLeader());
         }
     }
 }

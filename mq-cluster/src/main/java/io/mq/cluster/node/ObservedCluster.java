@@ -94,7 +94,7 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
      * Returns whether the shard keeps a majority without the replica {@code peerId}. That is the case if the other
      * voters that responded are more than half of {@code votersThen}, the number of voters after the planned change.
      */
-    boolean canAgreeWithout(String shard, String peerId, int votersThen) {
+    boolean hasMajorityWithout(String shard, String peerId, int votersThen) {
         long answering = states.keySet().stream()
                 .filter(node -> !node.peerId().equals(peerId) && voters(shard).contains(node.peerId()))
                 .count();

@@ -20,7 +20,7 @@ final class RemovalDetector {
     private final Peers peers;
     private final LongSupplier nanoClock;
 
-    private long askedNanos;
+    private long lastPollNanos;
 
     /** Whether another node has confirmed the removal. Volatile, because responses arrive on other threads. */
     private volatile boolean isRemoved;
@@ -28,27 +28,27 @@ final class RemovalDetector {
     RemovalDetector(Peers peers, LongSupplier nanoClock) {
         this.peers = peers;
         this.nanoClock = nanoClock;
-        this.askedNanos = nanoClock.getAsLong();
+        this.lastPollNanos = nanoClock.getAsLong();
     }
 
     /**
      * Polls the other nodes if a poll is due. The result appears later in {@link #isRemoved}.
      *
-     * @param unheard the joined shards whose leader this node does not know
+     * @param leaderlessShards the joined shards whose leader this node does not know
      */
-    void step(NodeInfo self, List<NodeInfo> members, Set<String> unheard) {
+    void step(NodeInfo self, List<NodeInfo> members, Set<String> leaderlessShards) {
         long now = nanoClock.getAsLong();
-        if (unheard.isEmpty() || now - askedNanos < INTERVAL.toNanos()) {
+        if (leaderlessShards.isEmpty() || now - lastPollNanos < INTERVAL.toNanos()) {
             return;
         }
-        askedNanos = now;
-        byte[] question = new NodeRequest.AskState().encoded();
+        lastPollNanos = now;
+        byte[] request = new NodeRequest.AskState().encoded();
         for (NodeInfo member : members) {
             if (!member.nodeId().equals(self.nodeId())) {
-                var unused = peers.ask(member.nodeId(), question, TIMEOUT)
+                var unused = peers.ask(member.nodeId(), request, TIMEOUT)
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .thenAccept(answer -> {
-                            if (saysRemoved(answer, self.peerId(), unheard)) {
+                            if (confirmsRemoval(answer, self.peerId(), leaderlessShards)) {
                                 isRemoved = true;
                             }
                         });
@@ -60,12 +60,12 @@ final class RemovalDetector {
      * Returns whether another node's response proves that this node was removed. The responding node must lead the
      * shard, and its Raft configuration must be committed, because an uncommitted removal may still be undone.
      */
-    private static boolean saysRemoved(byte[] answer, String peerId, Set<String> unheard) {
+    private static boolean confirmsRemoval(byte[] answer, String peerId, Set<String> leaderlessShards) {
         try {
             NodeState state = NodeState.decode(answer);
-            return unheard.stream()
+            return leaderlessShards.stream()
                     .flatMap(name -> state.shard(name).stream())
-                    .filter(shard -> shard.isLeading() && shard.isSettled())
+                    .filter(shard -> shard.isLeading() && shard.isConfigurationCommitted())
                     .anyMatch(shard -> !shard.replicas().contains(peerId));
         } catch (IOException e) {
             return false;

@@ -46,7 +46,7 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
 
     @Override
     public boolean maySeparatePayloads() {
-        return components.get().data().mayKeepPayloadsApart();
+        return components.get().data().mayUsePayloadFiles();
     }
 
     @Override

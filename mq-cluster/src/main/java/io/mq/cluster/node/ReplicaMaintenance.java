@@ -36,10 +36,10 @@ final class ReplicaMaintenance {
      * How long a replica that was promoted to voter may take to start voting. After this time, its Raft log is reopened
      * to make the promotion take effect.
      */
-    private static final Duration VOTE_WITHIN = Duration.ofSeconds(2);
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(2);
 
     /** How long a leader's in-flight messages may keep arriving after the leader has left the JGroups view. */
-    private static final Duration UNDER_WAY = Duration.ofMillis(100);
+    private static final Duration IN_FLIGHT_GRACE = Duration.ofMillis(100);
 
     private static final String LOG_HAS_ENDED =
             "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy, or start it with an empty data directory";
@@ -56,7 +56,7 @@ final class ReplicaMaintenance {
     private final ApplyStallDetector stall;
 
     /** The addresses of all members seen since startup, by peer id. */
-    private final Map<String, NodeAddresses> met = new HashMap<>();
+    private final Map<String, NodeAddresses> knownAddresses = new HashMap<>();
 
     /**
      * The last time at which this replica was not waiting for a promotion to voter to take effect. The duration of such
@@ -101,8 +101,8 @@ final class ReplicaMaintenance {
     /**
      * Returns whether this node has a replica of the shard, even if the leader has not added it to the Raft group yet.
      */
-    boolean isHere() {
-        return components.replica().isHere();
+    boolean hasReplica() {
+        return components.replica().exists();
     }
 
     /** Returns the shard's feature level according to the entries that this node has applied. */
@@ -110,11 +110,11 @@ final class ReplicaMaintenance {
         return components.data().state().level().level();
     }
 
-    void begin(Standing standing) throws IOException {
+    void createReplica(Standing standing) throws IOException {
         if (standing == Standing.FORMING) {
             components.replica().form();
         } else {
-            components.replica().await();
+            components.replica().createEmpty();
         }
     }
 
@@ -128,12 +128,12 @@ final class ReplicaMaintenance {
         // Do not reopen the open log of a stalled replica. Closing the log waits until all committed entries are
         // applied, so it would hang.
         if (!isStalled || !components.replica().isOpen()) {
-            reopenWhereDue();
+            reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
             problem = LOG_HAS_ENDED;
             whyUnfit = Optional.of(problem);
-            nobodyLeads();
+            clearLeader();
             return Optional.empty();
         }
         ShardStatus status = components.replica().status();
@@ -158,7 +158,7 @@ final class ReplicaMaintenance {
     private Optional<String> whyStalled() throws IOException {
         Progress progress = components.replica().progress();
         // A replica applies no entries while it fetches a snapshot, so do not report that as a stall.
-        if (!stall.isStalled(progress) || isBehind()) {
+        if (!stall.isStalled(progress) || isFetchingSnapshot()) {
             return Optional.empty();
         }
         String why = STALLED.formatted(shard(), progress.appliedIndex());
@@ -195,22 +195,22 @@ final class ReplicaMaintenance {
      * Returns whether this replica is the Raft leader but must not serve clients, because its state has diverged from
      * the other replicas. A shard's only voter is exempt.
      */
-    private boolean isBarredLeader(ShardStatus status) {
+    private boolean isDivergedLeader(ShardStatus status) {
         return status.isLeading()
                 && status.voters().size() > 1
                 && components.checksums().whyDiverged().isPresent();
     }
 
-    private void reopenWhereDue() throws IOException {
+    private void reopenIfNeeded() throws IOException {
         if (components.fetcher().isFetching()) {
             return;
         }
         long now = nanoClock.getAsLong();
-        if (!components.replica().isVoterByNameOnly()) {
+        if (!components.replica().isPromotionPending()) {
             votingNanos = now;
         }
         Optional<String> why = components.replica().whyToReopen();
-        if (why.isEmpty() && now - votingNanos > VOTE_WITHIN.toNanos()) {
+        if (why.isEmpty() && now - votingNanos > PROMOTION_TIMEOUT.toNanos()) {
             why = Optional.of("the replica has become a voter");
         }
         if (why.isPresent()) {
@@ -233,7 +233,7 @@ final class ReplicaMaintenance {
     }
 
     private void refresh(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
-        members.forEach(member -> met.put(member.peerId(), member.addresses()));
+        members.forEach(member -> knownAddresses.put(member.peerId(), member.addresses()));
         Optional<NodeAddresses> leader = status.leader().isEmpty()
                 ? Optional.empty()
                 : addressesOf(status.leader().get(), status.term(), members);
@@ -254,7 +254,7 @@ final class ReplicaMaintenance {
         }
         term = status.term();
         role = status.roleOf(self.peerId());
-        boolean isBarred = isBarredLeader(status);
+        boolean isBarred = isDivergedLeader(status);
         if (components.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
             LOG.log(
                     Level.INFO,
@@ -272,29 +272,29 @@ final class ReplicaMaintenance {
      * and may be the only node that cannot reach the leader. The leader therefore still counts as alive if it has won
      * an election or contacted this replica since it left the view.
      */
-    private Optional<NodeAddresses> addressesOf(String leader, long itsTerm, List<NodeInfo> members)
+    private Optional<NodeAddresses> addressesOf(String leader, long leaderTerm, List<NodeInfo> members)
             throws IOException {
         if (members.stream().anyMatch(member -> member.peerId().equals(leader))) {
-            seenTerm = itsTerm;
+            seenTerm = leaderTerm;
             lostNanos = OptionalLong.empty();
-        } else if (itsTerm <= seenTerm) {
+        } else if (leaderTerm <= seenTerm) {
             long now = nanoClock.getAsLong();
             if (lostNanos.isEmpty()) {
                 lostNanos = OptionalLong.of(now);
             }
             Duration lost = Duration.ofNanos(now - lostNanos.getAsLong());
-            if (components.replica().sinceLeaderWasHeard().compareTo(lost.minus(UNDER_WAY)) >= 0) {
+            if (components.replica().sinceLeaderWasHeard().compareTo(lost.minus(IN_FLIGHT_GRACE)) >= 0) {
                 return Optional.empty();
             }
         }
-        return Optional.ofNullable(met.get(leader));
+        return Optional.ofNullable(knownAddresses.get(leader));
     }
 
     private static String nodes(ShardStatus status) {
         return status.voters().stream().map(ClusterIdentity::nodeOf).collect(Collectors.joining(", "));
     }
 
-    void nobodyLeads() {
+    void clearLeader() {
         role = Role.ABSENT;
         components.leadership().update(false, Optional.empty());
     }
@@ -307,7 +307,7 @@ final class ReplicaMaintenance {
     }
 
     /** Returns whether this node is fetching a snapshot of the shard. */
-    boolean isBehind() {
+    boolean isFetchingSnapshot() {
         return components.fetcher().isFetching();
     }
 
@@ -328,7 +328,7 @@ final class ReplicaMaintenance {
                 term,
                 elections.get(),
                 lags,
-                components.fetcher().taken(),
+                components.fetcher().installed(),
                 components.fetcher().failed(),
                 components.fetcher().bytesReceived(),
                 components.snapshotServer().bytesSent(),

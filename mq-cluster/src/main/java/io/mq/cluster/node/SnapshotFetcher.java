@@ -55,7 +55,7 @@ final class SnapshotFetcher {
     private final ShardData data;
     private final long bytesPerSecond;
     private final LongSupplier nanoClock;
-    private final AtomicLong taken = new AtomicLong();
+    private final AtomicLong installed = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong bytesReceived = new AtomicLong();
     private final AtomicInteger pending = new AtomicInteger();
@@ -94,7 +94,7 @@ final class SnapshotFetcher {
     private LogPosition fetchCounted(String nodeId, Replica replica) {
         try {
             LogPosition position = fetchNow(nodeId, replica);
-            taken.incrementAndGet();
+            installed.incrementAndGet();
             return position;
         } catch (IOException | RuntimeException e) {
             failed.incrementAndGet();
@@ -144,7 +144,7 @@ final class SnapshotFetcher {
 
     private void fetch(String nodeId, SnapshotOffer offer, int piece, IncomingSnapshot snapshot) throws IOException {
         long bytes = offer.pieces().get(piece).bytes();
-        for (long at = snapshot.arrived(piece); at < bytes; ) {
+        for (long at = snapshot.receivedBytes(piece); at < bytes; ) {
             long startNanos = nanoClock.getAsLong();
             byte[] read = ask(
                     nodeId,
@@ -168,8 +168,8 @@ final class SnapshotFetcher {
     // --- counters since startup, readable from any thread ---
 
     /** Returns the number of snapshots installed. */
-    long taken() {
-        return taken.get();
+    long installed() {
+        return installed.get();
     }
 
     long failed() {

@@ -26,7 +26,7 @@ final class SnapshotServer implements Closeable {
      * purging the later entries, which the follower needs next. The delay protects those entries until Ratis has
      * learned that the follower installed the snapshot.
      */
-    private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
+    private static final Duration RELEASE_DELAY = Duration.ofSeconds(5);
 
     private static final int BYTES_MAX = 1 << 20;
 
@@ -38,7 +38,7 @@ final class SnapshotServer implements Closeable {
     private static final class ServedSnapshot {
         private final OutgoingSnapshot snapshot;
         private volatile long usedNanos;
-        private volatile boolean isReturned;
+        private volatile boolean isReleased;
 
         ServedSnapshot(OutgoingSnapshot snapshot, long nowNanos) {
             this.snapshot = snapshot;
@@ -81,20 +81,20 @@ final class SnapshotServer implements Closeable {
         return bytesSent.get();
     }
 
-    /** Marks a snapshot as released. It is deleted after {@link #KEPT_AFTER}. */
-    void takeBack(long number) {
+    /** Marks a snapshot as released. It is deleted after {@link #RELEASE_DELAY}. */
+    void release(long number) {
         ServedSnapshot found = served.get(number);
         if (found != null) {
             found.usedNanos = nanoClock.getAsLong();
-            found.isReturned = true;
+            found.isReleased = true;
         }
     }
 
     /** Deletes released and abandoned snapshots. Call this periodically. */
-    void takeBackIdle() {
+    void deleteExpired() {
         long now = nanoClock.getAsLong();
         served.forEach((number, each) -> {
-            Duration kept = each.isReturned ? KEPT_AFTER : IDLE_MAX;
+            Duration kept = each.isReleased ? RELEASE_DELAY : IDLE_MAX;
             if (now - each.usedNanos > kept.toNanos()) {
                 delete(number);
             }

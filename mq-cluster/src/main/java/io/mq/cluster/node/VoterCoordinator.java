@@ -32,7 +32,7 @@ final class VoterCoordinator {
      * How long a voter may be unreachable before an observer replaces it. This is enough time for a reboot. There is no
      * reason to wait longer: observers already have all data, so a replacement is cheap.
      */
-    static final Duration GONE_AFTER = Duration.ofSeconds(30);
+    static final Duration REPLACE_AFTER = Duration.ofSeconds(30);
 
     /**
      * The minimum time between two requests to change voters. It is long enough for the earlier change to finish or
@@ -45,7 +45,7 @@ final class VoterCoordinator {
     private final LongSupplier nanoClock;
 
     /** When each unreachable replica was first found to be unreachable, by peer id. */
-    private final Map<String, Long> missing = new HashMap<>();
+    private final Map<String, Long> unreachableSince = new HashMap<>();
 
     private long askedNanos;
 
@@ -64,18 +64,18 @@ final class VoterCoordinator {
      */
     void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
         long now = nanoClock.getAsLong();
-        Set<String> there = peersOf(present, node -> true);
-        note(shards.values(), there, now);
+        Set<String> reachable = peersOf(present, node -> true);
+        trackUnreachable(shards.values(), reachable, now);
         boolean isDue = now - askedNanos >= INTERVAL.toNanos();
         if (!isDue || !LeaderCoordinator.isCoordinator(self, present)) {
             return;
         }
         List<ShardVoters> settled = shards.entrySet().stream()
-                .filter(shard -> shard.getValue().isSettled())
+                .filter(shard -> shard.getValue().isConfigurationCommitted())
                 .map(shard -> voters(shard.getKey(), shard.getValue()))
                 .toList();
         for (VoterChange change : VoterPlacement.propose(
-                replicationFactor, there, peersOf(present, NodeInfo::mayLead), gone(now), settled)) {
+                replicationFactor, reachable, peersOf(present, NodeInfo::mayLead), longUnreachable(now), settled)) {
             askedNanos = now;
             Optional<String> leader = shards.get(change.shard()).leader();
             present.stream()
@@ -89,16 +89,16 @@ final class VoterCoordinator {
         return nodes.stream().filter(which).map(NodeInfo::peerId).collect(Collectors.toSet());
     }
 
-    private void note(Collection<ShardStatus> shards, Set<String> there, long now) {
+    private void trackUnreachable(Collection<ShardStatus> shards, Set<String> reachable, long now) {
         Set<String> replicas =
                 shards.stream().flatMap(shard -> shard.replicas().stream()).collect(Collectors.toSet());
-        missing.keySet().removeIf(peer -> there.contains(peer) || !replicas.contains(peer));
-        replicas.stream().filter(peer -> !there.contains(peer)).forEach(peer -> missing.putIfAbsent(peer, now));
+        unreachableSince.keySet().removeIf(peer -> reachable.contains(peer) || !replicas.contains(peer));
+        replicas.stream().filter(peer -> !reachable.contains(peer)).forEach(peer -> unreachableSince.putIfAbsent(peer, now));
     }
 
-    private Set<String> gone(long now) {
-        return missing.entrySet().stream()
-                .filter(each -> now - each.getValue() >= GONE_AFTER.toNanos())
+    private Set<String> longUnreachable(long now) {
+        return unreachableSince.entrySet().stream()
+                .filter(each -> now - each.getValue() >= REPLACE_AFTER.toNanos())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }

@@ -55,27 +55,27 @@ public final class LeaderPlacement {
      */
     public static List<Nomination> nominate(
             Set<String> present, Set<String> draining, Collection<ShardReplicas> shards) {
-        SortedSet<String> able = new TreeSet<>(present);
-        able.removeAll(draining);
-        LeaderPlacement placement = new LeaderPlacement(able, shards);
+        SortedSet<String> eligible = new TreeSet<>(present);
+        eligible.removeAll(draining);
+        LeaderPlacement placement = new LeaderPlacement(eligible, shards);
         placement.keepLeaders();
-        placement.fillVacancies();
-        placement.evenOut();
+        placement.assignLeaderless();
+        placement.rebalance();
         return placement.nominations(present);
     }
 
     private void keepLeaders() {
         for (ShardReplicas shard : shards.values()) {
-            shard.leader().filter(candidates(shard)::contains).ifPresent(leader -> appoint(shard.shard(), leader));
+            shard.leader().filter(candidates(shard)::contains).ifPresent(leader -> assign(shard.shard(), leader));
         }
     }
 
-    private void fillVacancies() {
+    private void assignLeaderless() {
         for (ShardReplicas shard : shards.values()) {
             if (!leaders.containsKey(shard.shard())) {
                 candidates(shard).stream()
                         .min(Comparator.comparing(loads::get))
-                        .ifPresent(node -> appoint(shard.shard(), node));
+                        .ifPresent(node -> assign(shard.shard(), node));
             }
         }
     }
@@ -86,7 +86,7 @@ public final class LeaderPlacement {
         return candidates;
     }
 
-    private void appoint(String shard, String node) {
+    private void assign(String shard, String node) {
         String before = leaders.put(shard, node);
         if (before != null) {
             loads.merge(before, -1, Integer::sum);
@@ -98,8 +98,8 @@ public final class LeaderPlacement {
      * Moves leaders until the distribution is optimal. The loop terminates because each chain of moves reduces the sum
      * of the squared loads.
      */
-    private void evenOut() {
-        while (nodes.stream().anyMatch(this::relieve)) {
+    private void rebalance() {
+        while (nodes.stream().anyMatch(this::moveLeaderOff)) {
             // The loop condition does the work. After each move it starts over with all nodes, because one move can
             // make another move possible.
         }
@@ -109,7 +109,7 @@ public final class LeaderPlacement {
      * Takes one leadership away from the node {@code loaded}, using the shortest chain of moves. The chain must end at
      * a node that leads at least two fewer shards than {@code loaded}. Returns false if there is no such chain.
      */
-    private boolean relieve(String loaded) {
+    private boolean moveLeaderOff(String loaded) {
         Map<String, Nomination> reachedBy = new HashMap<>();
         Queue<String> reached = new ArrayDeque<>(List.of(loaded));
         while (!reached.isEmpty()) {
@@ -141,7 +141,7 @@ public final class LeaderPlacement {
         while (!node.equals(start)) {
             String shard = reachedBy.get(node).shard();
             String before = leaders.get(shard);
-            appoint(shard, node);
+            assign(shard, node);
             node = before;
         }
     }

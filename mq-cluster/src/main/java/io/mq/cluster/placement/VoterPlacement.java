@@ -27,11 +27,11 @@ public final class VoterPlacement {
      * The smallest imbalance that is corrected: one node must be a voter in this many more shards than another node.
      * Correcting a difference of one would only reverse it, so the two nodes would swap roles forever.
      */
-    private static final int UNEVEN = 2;
+    private static final int IMBALANCE_MIN = 2;
 
     private final int factor;
     private final Set<String> present;
-    private final Set<String> able;
+    private final Set<String> eligible;
     private final Set<String> gone;
     private final SortedMap<String, ShardVoters> shards = new TreeMap<>();
 
@@ -39,10 +39,10 @@ public final class VoterPlacement {
     private final Map<String, Integer> votes = new HashMap<>();
 
     private VoterPlacement(
-            int factor, Set<String> present, Set<String> able, Set<String> gone, Collection<ShardVoters> shards) {
+            int factor, Set<String> present, Set<String> eligible, Set<String> gone, Collection<ShardVoters> shards) {
         this.factor = factor;
         this.present = present;
-        this.able = able;
+        this.eligible = eligible;
         this.gone = gone;
         shards.forEach(shard -> this.shards.put(shard.shard(), shard));
         shards.forEach(shard -> shard.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
@@ -53,17 +53,17 @@ public final class VoterPlacement {
      *
      * @param factor the desired number of voters per shard; at least 1
      * @param present the reachable nodes
-     * @param able the reachable nodes that are eligible to become voters
+     * @param eligible the reachable nodes that are eligible to become voters
      * @param gone the nodes that have been absent long enough to be replaced as voters
      * @return at most one change per shard, sorted by shard name; a leader is never demoted
      */
     public static List<VoterChange> propose(
-            int factor, Set<String> present, Set<String> able, Set<String> gone, Collection<ShardVoters> shards) {
-        VoterPlacement placement = new VoterPlacement(factor, present, able, gone, shards);
+            int factor, Set<String> present, Set<String> eligible, Set<String> gone, Collection<ShardVoters> shards) {
+        VoterPlacement placement = new VoterPlacement(factor, present, eligible, gone, shards);
         List<VoterChange> changes = new ArrayList<>();
         placement.shards.values().forEach(shard -> placement.repair(shard).ifPresent(changes::add));
         if (changes.isEmpty()) {
-            placement.evenOut().ifPresent(changes::add);
+            placement.rebalance().ifPresent(changes::add);
         }
         return changes;
     }
@@ -72,14 +72,14 @@ public final class VoterPlacement {
      * Returns the change that corrects the shard's number of voters or replaces a long-absent voter, if one is needed.
      */
     private Optional<VoterChange> repair(ShardVoters shard) {
-        Optional<String> next = leastLoaded(shard.observers(), able);
+        Optional<String> next = leastLoaded(shard.observers(), eligible);
         if (shard.voters().size() < factor) {
             return next.map(node -> change(shard, next, Optional.empty()));
         }
         if (shard.voters().size() > factor) {
-            return dispensable(shard).map(node -> change(shard, Optional.empty(), Optional.of(node)));
+            return voterToDemote(shard).map(node -> change(shard, Optional.empty(), Optional.of(node)));
         }
-        Optional<String> lost = movable(shard).stream().filter(gone::contains).findFirst();
+        Optional<String> lost = demotable(shard).stream().filter(gone::contains).findFirst();
         return lost.isPresent() && next.isPresent() ? Optional.of(change(shard, next, lost)) : Optional.empty();
     }
 
@@ -88,14 +88,14 @@ public final class VoterPlacement {
     }
 
     /** Chooses the voter to demote. Prefers an absent node, and then the node that votes in the most shards. */
-    private Optional<String> dispensable(ShardVoters shard) {
-        return movable(shard).stream()
+    private Optional<String> voterToDemote(ShardVoters shard) {
+        return demotable(shard).stream()
                 .min(Comparator.comparing((String node) -> present.contains(node))
                         .thenComparing(node -> -load(node)));
     }
 
     /** Returns the voters that may be demoted, which is all except the leader. */
-    private static NavigableSet<String> movable(ShardVoters shard) {
+    private static NavigableSet<String> demotable(ShardVoters shard) {
         NavigableSet<String> movable = new TreeSet<>(shard.voters());
         shard.leader().ifPresent(movable::remove);
         return movable;
@@ -115,14 +115,14 @@ public final class VoterPlacement {
      * Returns the swap of a voter and an observer that improves the balance most. A node's load is the number of shards
      * in which it votes. Each swap reduces the sum of the squared loads, so repeated calls converge.
      */
-    private Optional<VoterChange> evenOut() {
+    private Optional<VoterChange> rebalance() {
         Optional<VoterChange> best = Optional.empty();
-        int bestGain = UNEVEN - 1;
+        int bestGain = IMBALANCE_MIN - 1;
         for (ShardVoters shard : shards.values()) {
-            Optional<String> from = movable(shard).stream().max(Comparator.comparing(this::load));
-            Optional<String> to = leastLoaded(shard.observers(), able);
-            boolean isWhole = shard.leader().isPresent() && present.containsAll(shard.voters());
-            if (isWhole && from.isPresent() && to.isPresent() && load(from.get()) - load(to.get()) > bestGain) {
+            Optional<String> from = demotable(shard).stream().max(Comparator.comparing(this::load));
+            Optional<String> to = leastLoaded(shard.observers(), eligible);
+            boolean isFullyAvailable = shard.leader().isPresent() && present.containsAll(shard.voters());
+            if (isFullyAvailable && from.isPresent() && to.isPresent() && load(from.get()) - load(to.get()) > bestGain) {
                 bestGain = load(from.get()) - load(to.get());
                 best = Optional.of(new VoterChange(shard.shard(), to, from));
             }

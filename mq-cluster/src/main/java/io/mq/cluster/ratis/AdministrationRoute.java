@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
 
-    private static final Set<CommandType> CARRIED = Set.of(
+    private static final Set<CommandType> FORWARDED_TYPES = Set.of(
             CommandType.BARRIER,
             CommandType.PUT_ACCESS_ENTRY,
             CommandType.DELETE_ACCESS_ENTRY,
@@ -21,12 +21,12 @@ public record AdministrationRoute(ProposalRoute route) implements ProposalRoute 
             CommandType.USE_MASTER_KEY);
 
     @Override
-    public boolean carries(Proposal proposal) {
-        return proposal.hasOnly(CARRIED);
+    public boolean forwards(Proposal proposal) {
+        return proposal.hasOnly(FORWARDED_TYPES);
     }
 
     @Override
-    public boolean carriesMessages() {
+    public boolean forwardsPublishes() {
         return false;
     }
 

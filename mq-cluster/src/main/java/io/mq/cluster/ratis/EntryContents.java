@@ -46,7 +46,7 @@ final class EntryContents implements StateMachine.DataApi {
     private final ExecutorService writer;
     private final PayloadLog payloads;
     private final LargeEntries large;
-    private final StateMachine.DataApi beforeForce;
+    private final StateMachine.DataApi beforeFsync;
     private final Consumer<Throwable> onDamage;
 
     /** All entries before this index have been purged. */
@@ -54,17 +54,17 @@ final class EntryContents implements StateMachine.DataApi {
 
     /**
      * @param directory the parent directory of all Raft logs of this node
-     * @param beforeForce called before each fsync of the Ratis segment files
+     * @param beforeFsync called before each fsync of the Ratis segment files
      * @param onDamage called when a payload that a follower needs is corrupt
      */
     EntryContents(
-            Disk disk, Path directory, String shard, StateMachine.DataApi beforeForce, Consumer<Throwable> onDamage)
+            Disk disk, Path directory, String shard, StateMachine.DataApi beforeFsync, Consumer<Throwable> onDamage)
             throws IOException {
         this.disk = disk;
         this.writer = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-payloads-" + shard));
         this.payloads = PayloadLog.open(disk, directory.resolve("payloads").resolve(shard), PAYLOAD_FILE_BYTES, writer);
         this.large = LargeEntries.open(disk, directory.resolve("large").resolve(shard));
-        this.beforeForce = beforeForce;
+        this.beforeFsync = beforeFsync;
         this.onDamage = onDamage;
     }
 
@@ -119,7 +119,7 @@ final class EntryContents implements StateMachine.DataApi {
 
     @Override
     public CompletableFuture<Void> flush(long index) {
-        return beforeForce.flush(index);
+        return beforeFsync.flush(index);
     }
 
     /** Returns the bytes stored outside the Ratis segment files. */
@@ -135,12 +135,12 @@ final class EntryContents implements StateMachine.DataApi {
      * @param last the last index in the log
      * @return a future that completes after the cleanup, or never if this object is closed first
      */
-    CompletableFuture<Void> forget(Path current, long start, long last) {
+    CompletableFuture<Void> releasePurged(Path current, long start, long last) {
         Executor afterPurge = CompletableFuture.delayedExecutor(PURGE_MILLIS, TimeUnit.MILLISECONDS, writer);
         return CompletableFuture.runAsync(
                 () -> {
                     try {
-                        forgetDeleted(current, start, last);
+                        releasePurgedNow(current, start, last);
                     } catch (IOException e) {
                         LOG.log(
                                 Level.DEBUG,
@@ -155,14 +155,14 @@ final class EntryContents implements StateMachine.DataApi {
      * Fsyncs the Ratis directory before releasing the contents of purged entries. Ratis does not fsync its deletions,
      * so a power failure could otherwise bring back entries whose contents are gone.
      */
-    private void forgetDeleted(Path current, long start, long last) throws IOException {
+    private void releasePurgedNow(Path current, long start, long last) throws IOException {
         long kept = Math.min(start, new LogFiles(disk).firstIndex(current).orElse(start));
         if (kept > first) {
             disk.forceDirectory(current);
             first = kept;
         }
-        payloads.forget(first);
-        large.forget(first, last);
+        payloads.releaseBefore(first);
+        large.deletePurged(first, last);
     }
 
     /** Waits for pending writes to finish. Call this after Ratis has closed the log for the last time. */

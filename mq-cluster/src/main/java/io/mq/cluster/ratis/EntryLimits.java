@@ -52,7 +52,7 @@ final class EntryLimits {
     }
 
     /** Returns the size of the largest proposal that fits into a Ratis segment file. */
-    static int inFiles(RaftProperties properties) {
+    static int inlineBytesMax(RaftProperties properties) {
         return Log.Appender.bufferByteLimit(properties).getSizeInt() - OVERHEAD_BYTES;
     }
 }

@@ -36,7 +36,7 @@ final class LargeEntries implements LargeContents {
      */
     private static final int PLACEHOLDER_BYTES = 2 * Integer.BYTES;
 
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private static final String UNFINISHED = ".tmp";
 
@@ -47,7 +47,7 @@ final class LargeEntries implements LargeContents {
      * The index recorded for a file that was found at startup, whose real index is unknown. The next purge replaces
      * this value with the log's last index, which is a safe upper bound.
      */
-    private static final long FOUND = -1;
+    private static final long FOUND_AT_STARTUP = -1;
 
     private final Disk disk;
     private final Path directory;
@@ -84,14 +84,14 @@ final class LargeEntries implements LargeContents {
             if (file.toString().endsWith(UNFINISHED)) {
                 disk.delete(file);
             } else {
-                entries.lastIndexes.put(file, FOUND);
+                entries.lastIndexes.put(file, FOUND_AT_STARTUP);
             }
         }
         return entries;
     }
 
     /** Sets the size above which an entry gets its own file. Must be called before any entry is stored. */
-    void keepFrom(int bytes) {
+    void setThreshold(int bytes) {
         entryBytesMax = bytes;
     }
 
@@ -122,7 +122,7 @@ final class LargeEntries implements LargeContents {
             }
         }
 
-        ByteString standIn() {
+        ByteString placeholder() {
             return ByteString.copyFrom(ByteBuffer.allocate(PLACEHOLDER_BYTES)
                     .putInt(bytes)
                     .putInt((int) checksum.getValue())
@@ -152,13 +152,13 @@ final class LargeEntries implements LargeContents {
         return file(logged.getClientId(), logged.getCallId());
     }
 
-    private static boolean isStandIn(ByteString logData) {
+    private static boolean isPlaceholderData(ByteString logData) {
         return logData.size() == PLACEHOLDER_BYTES;
     }
 
     @Override
     public boolean isPlaceholder(LogEntryProto logged) {
-        return isStandIn(logged.getStateMachineLogEntry().getLogData());
+        return isPlaceholderData(logged.getStateMachineLogEntry().getLogData());
     }
 
     private static int length(LogEntryProto placeholder) {
@@ -182,7 +182,7 @@ final class LargeEntries implements LargeContents {
      * @param call the call id that the proposing node assigned
      * @return the bytes to append to the Raft log: a placeholder, or the content itself if it is not large
      */
-    ByteString keepProposed(ByteString client, long call, ByteString content) throws IOException {
+    ByteString storeProposed(ByteString client, long call, ByteString content) throws IOException {
         return content.size() > entryBytesMax ? keep(file(client, call), content, NOT_APPENDED) : content;
     }
 
@@ -196,18 +196,18 @@ final class LargeEntries implements LargeContents {
             throw e;
         }
         lastProposed = new Proposed(file, new WeakReference<>(content));
-        return written.standIn();
+        return written.placeholder();
     }
 
     /** Records the log index of an entry that is being appended. Ignores entries that are not large. */
     void appended(StateMachineLogEntryProto entry, LongSupplier index) {
-        if (isStandIn(entry.getLogData())) {
+        if (isPlaceholderData(entry.getLogData())) {
             lastIndexes.put(file(entry.getClientId(), entry.getCallId()), index.getAsLong());
         }
     }
 
     /** Deletes the file, if any, of a proposal that Ratis did not append. */
-    void refused(ByteString client, long call) throws IOException {
+    void deleteRejected(ByteString client, long call) throws IOException {
         Path file = file(client, call);
         if (lastIndexes.remove(file, NOT_APPENDED)) {
             disk.delete(file);
@@ -217,29 +217,29 @@ final class LargeEntries implements LargeContents {
     // --- sending to followers ---
 
     @Override
-    public LogEntryProto withPiece(LogEntryProto placeholder, int offset) throws IOException {
+    public LogEntryProto withChunk(LogEntryProto placeholder, int offset) throws IOException {
         Path file = file(placeholder);
-        int end = Math.min(length(placeholder), offset + PIECE_BYTES);
+        int end = Math.min(length(placeholder), offset + CHUNK_BYTES);
         Proposed last = lastProposed;
         ByteString inMemory = last.file.equals(file) ? last.content.get() : null;
-        ByteString piece = inMemory == null ? read(file, offset, end) : inMemory.substring(offset, end);
+        ByteString chunk = inMemory == null ? read(file, offset, end) : inMemory.substring(offset, end);
         return with(
                 placeholder.getStateMachineLogEntry().toBuilder()
                         .setStateMachineEntry(StateMachineEntryProto.newBuilder()
                                 .setLogEntryProtoSerializedSize(offset)
-                                .setStateMachineData(piece)),
+                                .setStateMachineData(chunk)),
                 placeholder);
     }
 
-    private static StateMachineEntryProto piece(LogEntryProto withPiece) {
-        return withPiece.getStateMachineLogEntry().getStateMachineEntry();
+    private static StateMachineEntryProto chunk(LogEntryProto withChunk) {
+        return withChunk.getStateMachineLogEntry().getStateMachineEntry();
     }
 
     @Override
-    public int nextOffset(LogEntryProto withPiece) {
-        int end = piece(withPiece).getLogEntryProtoSerializedSize()
-                + piece(withPiece).getStateMachineData().size();
-        return end == length(withPiece) ? 0 : end;
+    public int nextOffset(LogEntryProto withChunk) {
+        int end = chunk(withChunk).getLogEntryProtoSerializedSize()
+                + chunk(withChunk).getStateMachineData().size();
+        return end == length(withChunk) ? 0 : end;
     }
 
     private ByteString read(Path file, int begin, int end) throws IOException {
@@ -263,14 +263,14 @@ final class LargeEntries implements LargeContents {
      * sends it whole.
      */
     @Override
-    public AppendEntriesRequestProto keep(AppendEntriesRequestProto sent) throws IOException {
+    public AppendEntriesRequestProto store(AppendEntriesRequestProto sent) throws IOException {
         AppendEntriesRequestProto.Builder logged = null;
         for (int i = 0; i < sent.getEntriesCount(); i++) {
             LogEntryProto entry = sent.getEntries(i);
             StateMachineLogEntryProto content = entry.getStateMachineLogEntry();
             if (content.hasStateMachineEntry()) {
                 AppendEntriesRequestProto.Builder rest = sent.toBuilder().clearEntries();
-                return keepPiece(entry)
+                return storeChunk(entry)
                         ? rest.addEntries(with(content.toBuilder().clearStateMachineEntry(), entry))
                                 .build()
                         : rest.build();
@@ -285,31 +285,31 @@ final class LargeEntries implements LargeContents {
     }
 
     /** Stores one chunk of a large entry, and returns whether the entry is now complete and can be appended. */
-    private synchronized boolean keepPiece(LogEntryProto withPiece) throws IOException {
-        Path file = file(withPiece);
-        boolean isLast = nextOffset(withPiece) == 0;
+    private synchronized boolean storeChunk(LogEntryProto withChunk) throws IOException {
+        Path file = file(withChunk);
+        boolean isLast = nextOffset(withChunk) == 0;
         // The complete file may already exist, for example from before a restart. In that case only update its log
         // index. The index assumed at startup may be too low, and the file would be deleted too early.
-        if (lastIndexes.replace(file, withPiece.getIndex()) != null) {
+        if (lastIndexes.replace(file, withChunk.getIndex()) != null) {
             return isLast;
         }
         if (unfinished == null || !unfinished.file.equals(file)) {
             discardUnfinished();
             unfinished = new Unfinished(file);
         }
-        int offset = piece(withPiece).getLogEntryProtoSerializedSize();
+        int offset = chunk(withChunk).getLogEntryProtoSerializedSize();
         if (offset > unfinished.bytes) {
             throw new IOException("a chunk of entry %d is missing: %d bytes were received before the chunk at %d"
-                    .formatted(withPiece.getIndex(), unfinished.bytes, offset));
+                    .formatted(withChunk.getIndex(), unfinished.bytes, offset));
         }
         if (offset < unfinished.bytes) {
             // This chunk is a duplicate.
             return false;
         }
         try {
-            unfinished.add(piece(withPiece).getStateMachineData());
+            unfinished.add(chunk(withChunk).getStateMachineData());
             if (isLast) {
-                finishUnfinished(withPiece);
+                finishUnfinished(withChunk);
             }
         } catch (IOException e) {
             discardUnfinished();
@@ -318,11 +318,11 @@ final class LargeEntries implements LargeContents {
         return isLast;
     }
 
-    private void finishUnfinished(LogEntryProto lastPiece) throws IOException {
-        if (!unfinished.standIn().equals(lastPiece.getStateMachineLogEntry().getLogData())) {
-            throw new IOException("entry %d arrived damaged from the leader".formatted(lastPiece.getIndex()));
+    private void finishUnfinished(LogEntryProto lastChunk) throws IOException {
+        if (!unfinished.placeholder().equals(lastChunk.getStateMachineLogEntry().getLogData())) {
+            throw new IOException("entry %d arrived damaged from the leader".formatted(lastChunk.getIndex()));
         }
-        unfinished.finish(lastPiece.getIndex());
+        unfinished.finish(lastChunk.getIndex());
         unfinished = null;
     }
 
@@ -339,7 +339,7 @@ final class LargeEntries implements LargeContents {
     /** Returns the proposed bytes of an entry, from the entry itself or from its file. */
     ByteString content(LogEntryProto entry) throws IOException {
         ByteString data = entry.getStateMachineLogEntry().getLogData();
-        if (!isStandIn(data)) {
+        if (!isPlaceholderData(data)) {
             return data;
         }
         Path file = file(entry);
@@ -368,11 +368,11 @@ final class LargeEntries implements LargeContents {
      * @param last the last index in the log
      */
     @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The map is a ConcurrentHashMap.
-    synchronized void forget(long first, long last) throws IOException {
+    synchronized void deletePurged(long first, long last) throws IOException {
         for (Map.Entry<Path, Long> each : lastIndexes.entrySet()) {
             Path file = each.getKey();
-            if (each.getValue() == FOUND) {
-                lastIndexes.replace(file, FOUND, last);
+            if (each.getValue() == FOUND_AT_STARTUP) {
+                lastIndexes.replace(file, FOUND_AT_STARTUP, last);
             } else if (each.getValue() < first) {
                 lastIndexes.remove(file);
                 disk.delete(file);

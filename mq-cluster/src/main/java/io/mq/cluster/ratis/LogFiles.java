@@ -205,13 +205,13 @@ final class LogFiles {
         try (DiskFile file = disk.open(segment.file)) {
             SegmentFrames frames = framesOf(file);
             if (!frames.hasHeader()) {
-                requireNothingBehindTheHeader(segment, frames);
+                requireNoDataAfterHeader(segment, frames);
                 return 0;
             }
             int largest = 0;
             int position = frames.first();
             long index = segment.first;
-            while (index <= segment.last && !frames.isEndAt(position) && frames.isWholeAt(position)) {
+            while (index <= segment.last && !frames.isEndAt(position) && frames.isValidAt(position)) {
                 int end = (int) frames.endOf(position);
                 largest = Math.max(largest, end - position);
                 position = end;
@@ -240,7 +240,7 @@ final class LogFiles {
      * Fails if a segment without a valid header contains data. The header is fsynced before the first entry is written,
      * so data after an invalid header indicates corruption, not a torn write.
      */
-    private static void requireNothingBehindTheHeader(Segment segment, SegmentFrames frames) throws IOException {
+    private static void requireNoDataAfterHeader(Segment segment, SegmentFrames frames) throws IOException {
         if (!frames.isEndAt(frames.first())) {
             throw damaged(segment, 0, "the header is invalid");
         }

@@ -18,26 +18,26 @@ final class LogRetention {
     static final long BYTES_MAX = 1L << 30;
 
     /** Each follower's match index at the previous checkpoint. Guarded by {@code this}. */
-    private final Map<String, Long> before = new HashMap<>();
+    private final Map<String, Long> previousMatchIndexes = new HashMap<>();
 
     /**
      * Returns the last index that may be purged. Call this at each checkpoint.
      *
      * @param checkpoint the last index that the checkpoint covers
-     * @param matching the match index of each follower; empty if this node is not the leader
+     * @param matchIndexes the match index of each follower; empty if this node is not the leader
      * @param logBytes the size of the log on disk
      */
-    synchronized long release(long checkpoint, Map<String, Long> matching, long logBytes) {
+    synchronized long release(long checkpoint, Map<String, Long> matchIndexes, long logBytes) {
         long through = checkpoint;
-        for (Map.Entry<String, Long> follower : matching.entrySet()) {
-            Long last = before.get(follower.getKey());
+        for (Map.Entry<String, Long> follower : matchIndexes.entrySet()) {
+            Long last = previousMatchIndexes.get(follower.getKey());
             boolean isCatchingUp = last == null || follower.getValue() > last;
             if (isCatchingUp && logBytes <= BYTES_MAX) {
                 through = Math.min(through, follower.getValue());
             }
         }
-        before.clear();
-        before.putAll(matching);
+        previousMatchIndexes.clear();
+        previousMatchIndexes.putAll(matchIndexes);
         return through;
     }
 }

@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 final class MixedNegotiator implements ProtocolNegotiator {
 
     /** How long a new connection may stay silent. A replica sends its first bytes immediately after connecting. */
-    private static final int SILENCE_SECONDS_MAX = 10;
+    private static final int FIRST_BYTE_TIMEOUT_SECONDS = 10;
 
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
     private final ProtocolNegotiator tls;
@@ -45,7 +45,7 @@ final class MixedNegotiator implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new ReadTimeoutHandler(SILENCE_SECONDS_MAX) {
+        return new ReadTimeoutHandler(FIRST_BYTE_TIMEOUT_SECONDS) {
             @Override
             public void userEventTriggered(ChannelHandlerContext context, Object event) {
                 // Drop gRPC's negotiation event for now. channelRead() fires it again after installing the TLS or

@@ -30,7 +30,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * a payload needs no cleanup and is never read, because payloads are looked up by term and index, and Raft never reuses
  * that pair for a different entry.
  *
- * <p>Thread-safe, but {@link #forget} must run on the writer thread.
+ * <p>Thread-safe, but {@link #releaseBefore} must run on the writer thread.
  */
 final class PayloadLog {
 
@@ -67,13 +67,13 @@ final class PayloadLog {
     /** The first write or fsync failure, or null. Nothing is written after a failure. */
     private IOException failure;
 
-    private record Unwritten(TermIndex entry, ByteString payload, CompletableFuture<Void> forced) {}
+    private record Unwritten(TermIndex entry, ByteString payload, CompletableFuture<Void> fsynced) {}
 
     /**
-     * @param isFound whether the file existed at startup. Such a file is never written again, because its end may be
+     * @param existedAtStartup whether the file existed at startup. Such a file is never written again, because its end may be
      *     torn, and it may contain plaintext from before this node had a master key.
      */
-    private record PayloadFile(Path path, long salt, boolean isFound, List<PayloadRecord> records) {
+    private record PayloadFile(Path path, long salt, boolean existedAtStartup, List<PayloadRecord> records) {
 
         long end() {
             return records.isEmpty() ? 0 : records.get(records.size() - 1).end();
@@ -123,36 +123,36 @@ final class PayloadLog {
     CompletableFuture<Void> append(TermIndex entry, ByteString payload) {
         Unwritten added = new Unwritten(entry, payload, new CompletableFuture<>());
         unwritten.add(added);
-        writer.execute(this::writeWhatWaits);
-        return added.forced;
+        writer.execute(this::writeQueued);
+        return added.fsynced;
     }
 
-    private void writeWhatWaits() {
-        List<Unwritten> round = List.copyOf(unwritten);
-        if (failure == null && !round.isEmpty()) {
+    private void writeQueued() {
+        List<Unwritten> batch = List.copyOf(unwritten);
+        if (failure == null && !batch.isEmpty()) {
             try {
-                write(round);
+                write(batch);
             } catch (IOException e) {
                 failure = e;
             } catch (RuntimeException e) {
                 failure = new IOException("payloads cannot be written to " + directory, e);
             }
         }
-        for (Unwritten each : round) {
+        for (Unwritten each : batch) {
             unwritten.remove();
             if (failure == null) {
-                each.forced.complete(null);
+                each.fsynced.complete(null);
             } else {
-                each.forced.completeExceptionally(failure);
+                each.fsynced.completeExceptionally(failure);
             }
         }
     }
 
-    private void write(List<Unwritten> round) throws IOException {
+    private void write(List<Unwritten> batch) throws IOException {
         PayloadFile last = files.peekLast();
-        PayloadFile file = last == null || last.isFound || last.end() >= fileBytes ? beginFile() : last;
+        PayloadFile file = last == null || last.existedAtStartup || last.end() >= fileBytes ? beginFile() : last;
         try (DiskFile out = disk.open(file.path)) {
-            for (Unwritten each : round) {
+            for (Unwritten each : batch) {
                 PayloadRecord record = new PayloadRecord(file.path, file.end(), each.entry, each.payload.size());
                 record.write(out, file.salt, each.payload);
                 file.records.add(record);
@@ -210,7 +210,7 @@ final class PayloadLog {
      *
      * @param first the first index in the log; the purge of earlier entries must already be durable
      */
-    void forget(long first) throws IOException {
+    void releaseBefore(long first) throws IOException {
         while (!spares.isEmpty()) {
             disk.delete(spares.remove());
         }
@@ -218,7 +218,7 @@ final class PayloadLog {
             if (file.isBefore(first)) {
                 files.remove(file);
                 file.records.forEach(record -> records.remove(record.entry(), record));
-                if (file.isFound) {
+                if (file.existedAtStartup) {
                     disk.delete(file.path);
                 } else {
                     spares.add(file.path);

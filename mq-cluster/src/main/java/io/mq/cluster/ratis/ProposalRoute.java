@@ -26,7 +26,7 @@ public interface ProposalRoute {
      * Returns whether this route may forward the proposal. If not, the proposal is submitted locally, where it is
      * rejected unless this node is the leader.
      */
-    default boolean carries(Proposal proposal) {
+    default boolean forwards(Proposal proposal) {
         return true;
     }
 
@@ -35,7 +35,7 @@ public interface ProposalRoute {
      * immediately, because a follower cannot acknowledge a publish until it learns of the commit. The notification
      * costs one extra heartbeat per entry.
      */
-    default boolean carriesMessages() {
+    default boolean forwardsPublishes() {
         return true;
     }
 }

@@ -26,7 +26,7 @@ final class RatisLog implements RaftLog {
     /** How long proposals wait for a leader before they are rejected. This is long enough for an election. */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(2);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /**
      * The timeout for asking Ratis to take a snapshot. Ratis writes no snapshot data, so the request only waits for the
@@ -106,13 +106,13 @@ final class RatisLog implements RaftLog {
             proposed.end(ProposalOutcome.NOT_READY, null);
             return;
         }
-        Optional<String> other = route.filter(to -> to.carries(proposal))
+        Optional<String> other = route.filter(to -> to.forwards(proposal))
                 .flatMap(this::leader)
                 .filter(leader -> !leader.equals(node.self().getId().toString()));
         if (other.isPresent()) {
             proposeTo(other.get(), proposed, calls.getAndIncrement());
         } else {
-            proposeHere(proposed);
+            proposeLocally(proposed);
         }
     }
 
@@ -129,7 +129,7 @@ final class RatisLog implements RaftLog {
             } else if (now - leaderlessNanos > LEADERLESS_MAX.toNanos()) {
                 return leader;
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             leader = to.leader();
         }
         leaderlessNanos = 0;
@@ -158,7 +158,7 @@ final class RatisLog implements RaftLog {
         }
     }
 
-    private void proposeHere(ProposalMessage proposed) {
+    private void proposeLocally(ProposalMessage proposed) {
         var unused = node.submit(shard, self, calls.getAndIncrement(), proposed)
                 .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
     }
@@ -177,13 +177,13 @@ final class RatisLog implements RaftLog {
             File current = division.getRaftStorage().getStorageDir().getCurrentDir();
             EntryContents contents = stateMachine.contents();
             checkpoint.retainAfter(retention.release(
-                    through.index(), ShardReplica.matching(division), bytesIn(current) + contents.bytes()));
+                    through.index(), ShardReplica.matchIndexes(division), bytesIn(current) + contents.bytes()));
             long last = division.getRaftLog().getNextIndex() - 1;
             // Ratis rejects this request while the log is opening or closing, or a snapshot is being installed. A
             // rejection can be ignored, because the next checkpoint sends the request again.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
-                    .thenCompose(reply -> contents.forget(current.toPath(), through.index() + 1, last));
+                    .thenCompose(reply -> contents.releasePurged(current.toPath(), through.index() + 1, last));
         } catch (IOException | IllegalStateException e) {
             LOG.log(Level.DEBUG, "The Raft log is not open", e);
         }

@@ -45,7 +45,7 @@ public final class RatisNode implements Closeable {
     /** How long a proposal waits for a leader that was just elected or is transferring leadership. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(2);
 
     /**
      * The timeout for closing Ratis. Ratis limits its own waits for log writers and connections to a few seconds each,
@@ -55,7 +55,7 @@ public final class RatisNode implements Closeable {
 
     private final Disk disk = new NioDisk();
     private final RatisConfig config;
-    private final StateMachine.DataApi beforeForce;
+    private final StateMachine.DataApi beforeFsync;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
@@ -77,10 +77,10 @@ public final class RatisNode implements Closeable {
         this(config, StateMachine.DataApi.DEFAULT);
     }
 
-    /** @param beforeForce called before each fsync of a log's segment files */
-    RatisNode(RatisConfig config, StateMachine.DataApi beforeForce) {
+    /** @param beforeFsync called before each fsync of a log's segment files */
+    RatisNode(RatisConfig config, StateMachine.DataApi beforeFsync) {
         this.config = config;
-        this.beforeForce = beforeForce;
+        this.beforeFsync = beforeFsync;
     }
 
     /**
@@ -102,12 +102,12 @@ public final class RatisNode implements Closeable {
         return replica -> {
             Path terms = config.directory().resolve("terms-%s.properties".formatted(shard));
             SentProposals sent = new SentProposals();
-            EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeForce, replica::fail);
+            EntryContents contents = new EntryContents(disk, config.directory(), shard, beforeFsync, replica::fail);
             ReplicaStateMachine machine = new ReplicaStateMachine(new ReplicaContext(
                     replica,
                     events,
                     sent,
-                    route.filter(ProposalRoute::carriesMessages).isPresent(),
+                    route.filter(ProposalRoute::forwardsPublishes).isPresent(),
                     terms,
                     contents,
                     new CheckpointPosition(position)));
@@ -132,7 +132,7 @@ public final class RatisNode implements Closeable {
                 .setServerId(self().getId())
                 .setStateMachineRegistry(group -> stateMachineOf(cluster, group))
                 .setProperties(RatisProperties.of(config, stored))
-                .setParameters(RatisProperties.secrets(config))
+                .setParameters(RatisProperties.tlsParameters(config))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         try {
@@ -261,7 +261,7 @@ public final class RatisNode implements Closeable {
         long startNanos = System.nanoTime();
         CompletableFuture<RaftClientReply> reply = submit(server, request);
         while (!message.isAppended() && isPausing(reply) && System.nanoTime() - startNanos < PAUSE_MAX.toNanos()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             reply = submit(server, request);
         }
         if (!message.isAppended()) {

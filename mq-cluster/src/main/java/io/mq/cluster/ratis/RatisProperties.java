@@ -58,14 +58,14 @@ final class RatisProperties {
      * Returns the TLS parameters for connections between replicas. mq uses no Ratis clients, so there are no other
      * connections.
      */
-    static Parameters secrets(RatisConfig config) {
+    static Parameters tlsParameters(RatisConfig config) {
         Parameters parameters = new Parameters();
         config.certificates()
                 .filter(certificates -> certificates.stage().dialsTls())
                 .ifPresent(certificates -> GrpcConfigKeys.TLS.setConf(
                         parameters, new GrpcTlsConfig(certificates.keyManager(), certificates.trustManager(), true)));
         config.certificates()
-                .filter(certificates -> certificates.stage().takesPlain())
+                .filter(certificates -> certificates.stage().acceptsPlaintext())
                 .ifPresent(certificates -> GrpcConfigKeys.Server.setServicesCustomizer(
                         parameters,
                         (server, services) -> server.protocolNegotiator(new MixedNegotiator(certificates))));

@@ -55,7 +55,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      *
      * @param events receives the log's events
      * @param sent the proposals forwarded to leaders on other nodes
-     * @param isAwaitedElsewhere whether clients connected to followers may be waiting for commits
+     * @param followersAwaitCommits whether clients connected to followers may be waiting for commits
      * @param termsFile the file of the {@link TermHistory}
      * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
@@ -64,17 +64,17 @@ final class ReplicaStateMachine extends BaseStateMachine
             Replica replica,
             ShardEvents events,
             SentProposals sent,
-            boolean isAwaitedElsewhere,
+            boolean followersAwaitCommits,
             Path termsFile,
             EntryContents contents,
             CheckpointPosition checkpoint) {}
 
     private static final Logger LOG = System.getLogger(ReplicaStateMachine.class.getName());
 
-    private final ReplicaContext around;
+    private final ReplicaContext context;
     private final CheckpointPosition checkpoint;
     private final SnapshotInstallation installation = new SnapshotInstallation();
-    private final AppendSequencer appends = new AppendSequencer(this::appendsHaveEnded);
+    private final AppendSequencer appends = new AppendSequencer(this::onAppendFailure);
 
     /** Whether Ratis has opened the log. */
     private volatile boolean isOpened;
@@ -91,19 +91,19 @@ final class ReplicaStateMachine extends BaseStateMachine
     private volatile boolean isClosing;
 
     /** Whether Ratis has closed the log because the other replicas do not consider this replica a voter. */
-    private volatile boolean isOutvoted;
+    private volatile boolean isRejectedAsVoter;
 
     /** The failure after which Ratis stopped appending the leader's entries, or null. */
-    private final AtomicReference<Throwable> appendsEnded = new AtomicReference<>();
+    private final AtomicReference<Throwable> appendFailure = new AtomicReference<>();
 
-    ReplicaStateMachine(ReplicaContext around) {
-        this(around, CheckpointPosition.NONE);
+    ReplicaStateMachine(ReplicaContext context) {
+        this(context, CheckpointPosition.NONE);
         this.isOpened = true;
     }
 
-    private ReplicaStateMachine(ReplicaContext around, TermIndex applied) {
-        this.around = around;
-        this.checkpoint = around.checkpoint;
+    private ReplicaStateMachine(ReplicaContext context, TermIndex applied) {
+        this.context = context;
+        this.checkpoint = context.checkpoint;
         setLastAppliedTermIndex(applied);
     }
 
@@ -112,7 +112,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      * machine rejects requests until {@link #opened} is called.
      */
     ReplicaStateMachine next() {
-        return new ReplicaStateMachine(around, getLastAppliedTermIndex());
+        return new ReplicaStateMachine(context, getLastAppliedTermIndex());
     }
 
     @Override
@@ -122,7 +122,7 @@ final class ReplicaStateMachine extends BaseStateMachine
                         () -> {
                             super.initialize(server, group, storage);
                             prepare(storage);
-                            around.contents.large().keepFrom(EntryLimits.inFiles(server.getProperties()));
+                            context.contents.large().setThreshold(EntryLimits.inlineBytesMax(server.getProperties()));
                         },
                         IOException.class);
     }
@@ -134,8 +134,8 @@ final class ReplicaStateMachine extends BaseStateMachine
         new LogFiles(disk).fitToCheckpoint(current, checkpoint.durable());
         TermIndex held = checkpoint.resumeAfter(getLastAppliedTermIndex());
         setLastAppliedTermIndex(held);
-        terms = TermHistory.open(disk, around.termsFile);
-        note(held.getTerm(), held.getIndex());
+        terms = TermHistory.open(disk, context.termsFile);
+        recordTerm(held.getTerm(), held.getIndex());
     }
 
     @Override
@@ -145,7 +145,7 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public DataApi data() {
-        return around.contents;
+        return context.contents;
     }
 
     @Override
@@ -156,18 +156,18 @@ final class ReplicaStateMachine extends BaseStateMachine
                 .setStateMachine(this)
                 .setClientRequest(request)
                 .setStateMachineContext(message);
-        if (Payloads.isWorthSeparating(content) && isKeepingPayloads()) {
+        if (Payloads.isWorthSeparating(content) && storesPayloadsSeparately()) {
             transaction.setLogData(Payloads.ballast(content)).setStateMachineData(content);
         } else {
             ByteString client = request.getClientId().toByteString();
-            transaction.setLogData(around.contents.large().keepProposed(client, request.getCallId(), content));
+            transaction.setLogData(context.contents.large().storeProposed(client, request.getCallId(), content));
         }
         return transaction.build();
     }
 
     @Override
-    public boolean isKeepingPayloads() {
-        return around.events.maySeparatePayloads();
+    public boolean storesPayloadsSeparately() {
+        return context.events.maySeparatePayloads();
     }
 
     @Override
@@ -176,7 +176,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             message.appended();
         }
         // Ratis holds the log's lock and appends this entry next, so the entry gets the log's next index.
-        around.contents
+        context.contents
                 .large()
                 .appended(
                         transaction.getStateMachineLogEntry(),
@@ -195,7 +195,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
         apply(position, transaction);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        note(position.term(), position.index());
+        recordTerm(position.term(), position.index());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
@@ -203,22 +203,22 @@ final class ReplicaStateMachine extends BaseStateMachine
         LogEntryProto entry = transaction.getLogEntry();
         Optional<Proposal> own = transaction.getStateMachineContext() instanceof ProposalMessage proposed
                 ? Optional.of(proposed.proposal())
-                : around.sent.take(entry.getStateMachineLogEntry());
+                : context.sent.take(entry.getStateMachineLogEntry());
         if (own.isPresent()) {
-            around.replica.apply(position, own.get());
+            context.replica.apply(position, own.get());
         } else {
-            around.replica.apply(position, contentOf(entry));
+            context.replica.apply(position, contentOf(entry));
         }
-        if (around.isAwaitedElsewhere) {
+        if (context.followersAwaitCommits) {
             followers.forEach(Runnable::run);
         }
     }
 
     private ByteBuffer contentOf(LogEntryProto entry) {
         try {
-            return proposalOf(around.contents.of(entry));
+            return proposalOf(context.contents.of(entry));
         } catch (IOException e) {
-            around.replica.fail(e);
+            context.replica.fail(e);
             throw new UncheckedIOException(e);
         }
     }
@@ -230,13 +230,13 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public LargeContents largeContents() {
-        return around.contents.large();
+        return context.contents.large();
     }
 
     /** Deletes any large-entry file of a proposal that Ratis did not append. */
     void refused(ClientId client, long call) {
         try {
-            around.contents.large().refused(client.toByteString(), call);
+            context.contents.large().deleteRejected(client.toByteString(), call);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "A large entry that was refused stays on the disk until this node is restarted", e);
         }
@@ -257,10 +257,10 @@ final class ReplicaStateMachine extends BaseStateMachine
         return appends;
     }
 
-    private void appendsHaveEnded(Throwable why) {
+    private void onAppendFailure(Throwable why) {
         // Report only the first failure, because after it Ratis fails every later append too.
-        if (appendsEnded.compareAndSet(null, why)) {
-            around.events.changed();
+        if (appendFailure.compareAndSet(null, why)) {
+            context.events.changed();
         }
     }
 
@@ -268,17 +268,17 @@ final class ReplicaStateMachine extends BaseStateMachine
      * Returns the failure that stopped Ratis from appending to this log, or empty if appends work or the log is
      * closing.
      */
-    Optional<Throwable> appendsEnded() {
-        return isClosing ? Optional.empty() : Optional.ofNullable(appendsEnded.get());
+    Optional<Throwable> appendFailure() {
+        return isClosing ? Optional.empty() : Optional.ofNullable(appendFailure.get());
     }
 
     /** Fails the replica because its log cannot be reopened. */
     void failed(Throwable cause) {
-        around.replica.fail(cause);
+        context.replica.fail(cause);
     }
 
     EntryContents contents() {
-        return around.contents;
+        return context.contents;
     }
 
     CheckpointPosition checkpoint() {
@@ -302,21 +302,21 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         if (leader != null) {
-            around.sent.leads(leader.toString());
+            context.sent.onLeaderChanged(leader.toString());
         }
-        around.events.changed();
+        context.events.changed();
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
-        note(term, index);
+        recordTerm(term, index);
     }
 
-    private void note(long term, long index) {
+    private void recordTerm(long term, long index) {
         try {
             if (index >= 0) {
-                terms.note(term, index);
+                terms.recordTerm(term, index);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -359,28 +359,28 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     @Override
-    public void following(Runnable wake) {
+    public void addCommitListener(Runnable wake) {
         followers.add(wake);
     }
 
     @Override
-    public void followingEnds(Runnable wake) {
+    public void removeCommitListener(Runnable wake) {
         followers.remove(wake);
     }
 
     @Override
     public void notifyLeaderReady() {
-        around.events.changed();
+        context.events.changed();
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        around.events.changed();
+        context.events.changed();
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        around.events.changed();
+        context.events.changed();
     }
 
     /**
@@ -395,10 +395,10 @@ final class ReplicaStateMachine extends BaseStateMachine
             return CompletableFuture.completedFuture(null);
         }
         String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
-        around.sent.suspend();
+        context.sent.suspend();
         installation.begin();
-        return around.events
-                .fetchSnapshot(leader, around.replica)
+        return context.events
+                .fetchSnapshot(leader, context.replica)
                 .thenApply(this::fetched)
                 .whenComplete((installed, failure) -> {
                     if (installed != null) {
@@ -406,7 +406,7 @@ final class ReplicaStateMachine extends BaseStateMachine
                     } else {
                         installation.end();
                     }
-                    around.sent.resume();
+                    context.sent.resume();
                 });
     }
 
@@ -420,7 +420,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             return null;
         }
         checkpoint.advance(position);
-        note(position.term(), position.index());
+        recordTerm(position.term(), position.index());
         return TermIndex.valueOf(position.term(), position.index());
     }
 
@@ -438,21 +438,21 @@ final class ReplicaStateMachine extends BaseStateMachine
      */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
-        isOutvoted = !isAll && !isClosing;
-        around.events.changed();
+        isRejectedAsVoter = !isAll && !isClosing;
+        context.events.changed();
         if (isAll && !isClosing) {
-            around.replica.fail(
+            context.replica.fail(
                     new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
         }
     }
 
-    boolean isOutvoted() {
-        return isOutvoted;
+    boolean isRejectedAsVoter() {
+        return isRejectedAsVoter;
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        around.replica.fail(cause);
+        context.replica.fail(cause);
     }
 
     /**
@@ -467,7 +467,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         TermIndex installed = checkpoint.durable();
         TermIndex logged = division().getRaftLog().getTermIndex(installed.getIndex());
         if (logged != null && !logged.equals(installed)) {
-            appendsHaveEnded(new IOException("the leader's snapshot has replaced entry " + logged));
+            onAppendFailure(new IOException("the leader's snapshot has replaced entry " + logged));
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);

@@ -27,7 +27,7 @@ final class SegmentFrames {
     private static final byte INDEX_TAG = 0x10;
 
     private final byte[] content;
-    private final int lastByteSet;
+    private final int lastNonZeroPosition;
 
     SegmentFrames(byte[] content) {
         this.content = content;
@@ -35,7 +35,7 @@ final class SegmentFrames {
         while (last >= 0 && content[last] == 0) {
             last--;
         }
-        this.lastByteSet = last;
+        this.lastNonZeroPosition = last;
     }
 
     boolean hasHeader() {
@@ -48,13 +48,13 @@ final class SegmentFrames {
     }
 
     /** Returns the position of the last non-zero byte, or -1 if all bytes are zero. */
-    int lastByteSet() {
-        return lastByteSet;
+    int lastNonZeroPosition() {
+        return lastNonZeroPosition;
     }
 
     /** Returns whether the file contains only zeros, or nothing, from this position on. */
     boolean isEndAt(int position) {
-        return lastByteSet < position;
+        return lastNonZeroPosition < position;
     }
 
     /** Returns whether the byte at this position can be the first byte of a frame. */
@@ -73,12 +73,12 @@ final class SegmentFrames {
     }
 
     /** Returns whether the frame at this position is complete and has a valid checksum. */
-    boolean isWholeAt(int position) {
+    boolean isValidAt(int position) {
         long end = endOf(position);
-        return end <= content.length && checksumFits(position, (int) end - CHECKSUM_BYTES);
+        return end <= content.length && checksumMatches(position, (int) end - CHECKSUM_BYTES);
     }
 
-    private boolean checksumFits(int position, int checksumAt) {
+    private boolean checksumMatches(int position, int checksumAt) {
         CRC32C checksum = new CRC32C();
         checksum.update(content, position, checksumAt - position);
         return (int) checksum.getValue() == ByteBuffer.wrap(content).getInt(checksumAt);
@@ -88,13 +88,13 @@ final class SegmentFrames {
      * Returns whether the bytes from {@code position} to {@code end} would be a valid frame if the length field were
      * corrected.
      */
-    boolean wouldBeWhole(int position, int end) {
+    boolean isValidExceptForLength(int position, int end) {
         for (int lengthBytes = 1; lengthBytes <= 4; lengthBytes++) {
             int entryBytes = end - position - lengthBytes - CHECKSUM_BYTES;
             if (end <= content.length && entryBytes > 0 && varintBytes(entryBytes) == lengthBytes) {
                 byte[] frame = Arrays.copyOfRange(content, position, end);
                 putVarint(frame, entryBytes);
-                return new SegmentFrames(frame).checksumFits(0, frame.length - CHECKSUM_BYTES);
+                return new SegmentFrames(frame).checksumMatches(0, frame.length - CHECKSUM_BYTES);
             }
         }
         return false;

@@ -89,7 +89,7 @@ final class SentProposals {
      * Handles a leader change. Proposals sent to an earlier leader fail with an unknown outcome, because the new leader
      * may or may not commit them.
      */
-    void leads(String leader) {
+    void onLeaderChanged(String leader) {
         sent.forEach((call, each) -> {
             if (!each.leader().equals(leader)) {
                 end(call, ProposalOutcome.UNKNOWN, new IOException("the leader has changed"));

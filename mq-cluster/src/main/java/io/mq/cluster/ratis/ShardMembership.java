@@ -70,7 +70,7 @@ public final class ShardMembership {
             throws IOException {
         ShardStatus status = replica.status();
         if (promoted.isPresent()) {
-            Optional<String> late = whyLate(status, promoted.get());
+            Optional<String> late = whyNotCaughtUp(status, promoted.get());
             if (late.isPresent()) {
                 return CompletableFuture.failedFuture(new IOException(late.get()));
             }
@@ -89,22 +89,22 @@ public final class ShardMembership {
     private record Roles(List<RaftPeer> voters, List<RaftPeer> observers) {
 
         boolean has(String peerId) {
-            return Stream.concat(voters.stream(), observers.stream()).anyMatch(peer -> isCalled(peer, peerId));
+            return Stream.concat(voters.stream(), observers.stream()).anyMatch(peer -> hasId(peer, peerId));
         }
 
         void remove(String peerId) {
-            voters.removeIf(peer -> isCalled(peer, peerId));
-            observers.removeIf(peer -> isCalled(peer, peerId));
+            voters.removeIf(peer -> hasId(peer, peerId));
+            observers.removeIf(peer -> hasId(peer, peerId));
         }
 
         static void move(String peerId, List<RaftPeer> from, List<RaftPeer> to) {
-            from.stream().filter(peer -> isCalled(peer, peerId)).findFirst().ifPresent(peer -> {
+            from.stream().filter(peer -> hasId(peer, peerId)).findFirst().ifPresent(peer -> {
                 from.remove(peer);
                 to.add(peer);
             });
         }
 
-        private static boolean isCalled(RaftPeer peer, String peerId) {
+        private static boolean hasId(RaftPeer peer, String peerId) {
             return peer.getId().toString().equals(peerId);
         }
     }
@@ -134,7 +134,7 @@ public final class ShardMembership {
      * immediately if the target lags so far that the shard would be unavailable for a long time.
      */
     public CompletableFuture<Void> transfer(String peerId) throws IOException {
-        Optional<String> late = whyLate(replica.status(), peerId);
+        Optional<String> late = whyNotCaughtUp(replica.status(), peerId);
         if (late.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
@@ -149,7 +149,7 @@ public final class ShardMembership {
     }
 
     /** Returns the reason why a replica does not count as caught up, or empty if it has caught up. */
-    private Optional<String> whyLate(ShardStatus status, String peerId) {
+    private Optional<String> whyNotCaughtUp(ShardStatus status, String peerId) {
         Long lag = status.lags().get(peerId);
         if (lag == null) {
             return Optional.of("'%s' does not follow this node in shard %s".formatted(peerId, replica.shard()));

@@ -58,7 +58,7 @@ public final class ShardReplica {
     /**
      * Returns whether this node has a replica of the shard, even if the leader has not added it to the Raft group yet.
      */
-    public boolean isHere() {
+    public boolean exists() {
         if (!node.isStarted()) {
             return false;
         }
@@ -81,18 +81,18 @@ public final class ShardReplica {
 
     /**
      * Returns the reason why the Raft log must be reopened, or empty if there is none. Does not check
-     * {@link #isVoterByNameOnly}.
+     * {@link #isPromotionPending}.
      */
     public Optional<String> whyToReopen() {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
-        Optional<Throwable> appendsEnded = stateMachine.appendsEnded();
-        if (stateMachine.isOutvoted()) {
+        Optional<Throwable> appendsEnded = stateMachine.appendFailure();
+        if (stateMachine.isRejectedAsVoter()) {
             return Optional.of("other replicas report that this replica is not a voter");
         } else if (appendsEnded.isPresent()) {
             return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
         } else if (stateMachine.installation().isAbandoned()) {
             return Optional.of("no leader has asked for the result of the snapshot installation");
-        } else if (isObserverByNameOnly()) {
+        } else if (isDemotionPending()) {
             return Optional.of("the replica has become an observer");
         }
         return Optional.empty();
@@ -103,7 +103,7 @@ public final class ShardReplica {
      * demotion, unlike a promotion, only when it opens the log, so the log must be reopened. Otherwise the replica
      * would start an election when the leader fails, and the other replicas would reject it.
      */
-    boolean isObserverByNameOnly() {
+    boolean isDemotionPending() {
         try {
             Division division = division();
             return isObserver(division) && division.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
@@ -123,7 +123,7 @@ public final class ShardReplica {
      * leader to confirm that the replica has caught up, which is normally quick. However, a replica that joined as an
      * observer never gets this confirmation, and cannot vote until its log is reopened.
      */
-    public boolean isVoterByNameOnly() {
+    public boolean isPromotionPending() {
         try {
             Division division = division();
             RaftConfiguration replicas = division.getRaftConf();
@@ -164,7 +164,7 @@ public final class ShardReplica {
     }
 
     /** Creates an empty replica, which waits for the leader to add it to the Raft group. */
-    public void await() throws IOException {
+    public void createEmpty() throws IOException {
         begin(RaftGroup.valueOf(node.group(shard)));
     }
 
@@ -246,7 +246,7 @@ public final class ShardReplica {
                 replicas.getPreviousPeers().isEmpty()
                         && replicas.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex(),
                 last == null ? new LogEnd(0, -1) : new LogEnd(last.getTerm(), last.getIndex()),
-                matching(division));
+                matchIndexes(division));
     }
 
     private static Set<String> ids(Collection<RaftPeer> peers) {
@@ -262,7 +262,7 @@ public final class ShardReplica {
     }
 
     /** Returns the match index of each follower, or an empty map if this replica is not the leader. */
-    static Map<String, Long> matching(Division division) {
+    static Map<String, Long> matchIndexes(Division division) {
         if (!division.getInfo().isLeader()) {
             return Map.of();
         }

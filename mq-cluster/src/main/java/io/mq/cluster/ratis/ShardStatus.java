@@ -18,9 +18,9 @@ import java.util.TreeSet;
  * @param leader the leader's peer id; empty if unknown
  * @param voters the replicas that vote
  * @param observers the replicas that receive the log but do not count towards a majority
- * @param isSettled whether the configuration is committed and no change is in progress
+ * @param isConfigurationCommitted whether the configuration is committed and no change is in progress
  * @param end the last entry of this replica's log
- * @param matching the match index of each follower; empty unless this replica is the leader
+ * @param matchIndexes the match index of each follower; empty unless this replica is the leader
  */
 public record ShardStatus(
         boolean isLeading,
@@ -28,9 +28,9 @@ public record ShardStatus(
         Optional<String> leader,
         Set<String> voters,
         Set<String> observers,
-        boolean isSettled,
+        boolean isConfigurationCommitted,
         LogEnd end,
-        Map<String, Long> matching) {
+        Map<String, Long> matchIndexes) {
 
     /** Returns the voters and the observers. */
     public Set<String> replicas() {
@@ -52,13 +52,13 @@ public record ShardStatus(
     /** Returns how many entries each follower is behind this leader. */
     public Map<String, Long> lags() {
         Map<String, Long> lags = new HashMap<>();
-        matching.forEach((peer, index) -> lags.put(peer, Math.max(0, end.index() - index)));
+        matchIndexes.forEach((peer, index) -> lags.put(peer, Math.max(0, end.index() - index)));
         return lags;
     }
 
     /** Returns the voter among {@code peers} with the highest match index. Empty unless this replica is the leader. */
-    public Optional<String> nearest(Collection<String> peers) {
-        return matching.entrySet().stream()
+    public Optional<String> mostUpToDateVoter(Collection<String> peers) {
+        return matchIndexes.entrySet().stream()
                 .filter(each -> peers.contains(each.getKey()) && voters.contains(each.getKey()))
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey);
@@ -70,10 +70,10 @@ public record ShardStatus(
         out.writeUTF(leader.orElse(""));
         encode(voters, out);
         encode(observers, out);
-        out.writeBoolean(isSettled);
+        out.writeBoolean(isConfigurationCommitted);
         end.encode(out);
-        out.writeInt(matching.size());
-        for (Map.Entry<String, Long> each : matching.entrySet()) {
+        out.writeInt(matchIndexes.size());
+        for (Map.Entry<String, Long> each : matchIndexes.entrySet()) {
             out.writeUTF(each.getKey());
             out.writeLong(each.getValue());
         }

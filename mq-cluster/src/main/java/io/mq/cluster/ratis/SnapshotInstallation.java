@@ -18,7 +18,7 @@ final class SnapshotInstallation {
      * How long to wait for the leader to repeat its request. A leader that wants a snapshot installed repeats the
      * request with each heartbeat.
      */
-    private static final Duration ASKED_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REPEAT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private enum Stage {
         NONE,
@@ -45,7 +45,7 @@ final class SnapshotInstallation {
         stage = Stage.NONE;
     }
 
-    synchronized boolean isUnderWay() {
+    synchronized boolean isInProgress() {
         return stage != Stage.NONE;
     }
 
@@ -54,6 +54,6 @@ final class SnapshotInstallation {
      * forever.
      */
     synchronized boolean isAbandoned() {
-        return stage == Stage.IN_PLACE && System.nanoTime() - inPlaceNanos > ASKED_WITHIN.toNanos();
+        return stage == Stage.IN_PLACE && System.nanoTime() - inPlaceNanos > REPEAT_REQUEST_TIMEOUT.toNanos();
     }
 }

@@ -60,7 +60,7 @@ final class TermHistory {
      * @param index the entry's index. The call does nothing if a later index is already recorded, as happens during a
      *     replay.
      */
-    void note(long term, long index) throws IOException {
+    void recordTerm(long term, long index) throws IOException {
         Map.Entry<Long, Long> last = terms.lastEntry();
         if (last == null || (last.getKey() < index && last.getValue() != term)) {
             terms.put(index, term);

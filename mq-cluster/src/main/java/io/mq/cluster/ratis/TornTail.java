@@ -49,7 +49,7 @@ final class TornTail {
 
     private boolean isIncomplete() {
         long end = frames.endOf(position);
-        int last = frames.lastByteSet();
+        int last = frames.lastNonZeroPosition();
         if (last < end - 1) {
             return true;
         }
@@ -57,9 +57,9 @@ final class TornTail {
     }
 
     private boolean hasWrongLength() {
-        int end = frames.lastByteSet() + 1;
+        int end = frames.lastNonZeroPosition() + 1;
         for (int zeros = 0; zeros <= ZEROS_OF_A_CHECKSUM_MAX; zeros++) {
-            if (frames.wouldBeWhole(position, end + zeros)) {
+            if (frames.isValidExceptForLength(position, end + zeros)) {
                 return true;
             }
         }
@@ -71,11 +71,11 @@ final class TornTail {
      * computes a checksum only where the bytes hold a plausible log index.
      */
     private boolean isFollowed() {
-        int last = frames.lastByteSet();
+        int last = frames.lastNonZeroPosition();
         long indexMax = index + (last - position);
         for (int at = position + 1; at <= last; at++) {
             long found = frames.indexAt(at);
-            if (found > index && found <= indexMax && frames.isWholeAt(at)) {
+            if (found > index && found <= indexMax && frames.isValidAt(at)) {
                 return true;
             }
         }

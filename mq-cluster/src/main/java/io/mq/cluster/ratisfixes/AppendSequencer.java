@@ -61,17 +61,17 @@ public final class AppendSequencer {
      * Runs delayed retries on dedicated threads. They must not run on the common pool: a retry may block inside Ratis,
      * and Ratis needs that pool to write appends.
      */
-    private static final Executor LATER = CompletableFuture.delayedExecutor(
+    private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(
             POLL_MILLIS,
             TimeUnit.MILLISECONDS,
             Executors.newCachedThreadPool(ConcurrentUtils.newThreadFactory("mq-appends")));
 
-    private final Consumer<Throwable> onAppendsEnded;
+    private final Consumer<Throwable> onAppendFailure;
 
     /** Held while Ratis validates a request, but not while it writes. Guards the fields below. */
-    private final Lock checking = new ReentrantLock();
+    private final Lock validationLock = new ReentrantLock();
 
-    private final Condition appendFinished = checking.newCondition();
+    private final Condition appendFinished = validationLock.newCondition();
     private final Queue<Append> waiting = new ArrayDeque<>();
 
     /** The appends that were passed to Ratis and have no reply yet. */
@@ -103,9 +103,9 @@ public final class AppendSequencer {
         }
     }
 
-    /** @param onAppendsEnded called when Ratis can append no more entries until the log is reopened */
-    public AppendSequencer(Consumer<Throwable> onAppendsEnded) {
-        this.onAppendsEnded = onAppendsEnded;
+    /** @param onAppendFailure called when Ratis can append no more entries until the log is reopened */
+    public AppendSequencer(Consumer<Throwable> onAppendFailure) {
+        this.onAppendFailure = onAppendFailure;
     }
 
     /** @throws IOException if too many appends are unfinished; the leader then resends the request */
@@ -115,16 +115,16 @@ public final class AppendSequencer {
             return heartbeat(server, request);
         }
         Append append = new Append(server, replica, committingOnlyItsEntries(request), new CompletableFuture<>());
-        checking.lock();
+        validationLock.lock();
         try {
             if (waiting.size() + accepted.size() >= UNFINISHED_MAX) {
                 throw new IOException("this replica has yet to write %d earlier appends".formatted(UNFINISHED_MAX));
             }
             waiting.add(append);
         } finally {
-            checking.unlock();
+            validationLock.unlock();
         }
-        passWaiting();
+        submitWaiting();
         return append.reply;
     }
 
@@ -149,13 +149,13 @@ public final class AppendSequencer {
      */
     private CompletableFuture<AppendEntriesReplyProto> heartbeat(RaftServer server, AppendEntriesRequestProto request)
             throws IOException {
-        if (checking.tryLock()) {
+        if (validationLock.tryLock()) {
             try {
                 if (accepted.isEmpty()) {
                     return server.appendEntriesAsync(request);
                 }
             } finally {
-                checking.unlock();
+                validationLock.unlock();
             }
         }
         return server.appendEntriesAsync(
@@ -171,7 +171,7 @@ public final class AppendSequencer {
      */
     <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
         long start = System.nanoTime();
-        checking.lock();
+        validationLock.lock();
         try {
             while (!accepted.stream().allMatch(each -> each.replica.getRaftLog().contains(each.last()))) {
                 if (System.nanoTime() - start > VOTE_WAIT_NANOS) {
@@ -184,7 +184,7 @@ public final class AppendSequencer {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while an election waited for appends");
         } finally {
-            checking.unlock();
+            validationLock.unlock();
         }
     }
 
@@ -194,27 +194,27 @@ public final class AppendSequencer {
      */
     void snapshotInstalled() {
         List<Append> dropped = new ArrayList<>();
-        checking.lock();
+        validationLock.lock();
         try {
             dropped.addAll(accepted);
             dropped.addAll(waiting);
             accepted.clear();
             waiting.clear();
         } finally {
-            checking.unlock();
+            validationLock.unlock();
         }
         if (!dropped.isEmpty()) {
             IOException why = new IOException("a snapshot was installed in the meantime");
             dropped.forEach(each -> each.reply.completeExceptionally(why));
-            onAppendsEnded.accept(why);
+            onAppendFailure.accept(why);
         }
     }
 
-    private void passWaiting() {
+    private void submitWaiting() {
         while (true) {
             Append next;
             CompletableFuture<AppendEntriesReplyProto> answer;
-            checking.lock();
+            validationLock.lock();
             try {
                 next = waiting.peek();
                 if (next == null || accepted.stream().anyMatch(next::conflictsWith)) {
@@ -225,10 +225,10 @@ public final class AppendSequencer {
                     return;
                 }
                 accepted.add(waiting.remove());
-                answer = pass(next);
-                unapplied.took(next.firstIndex(), next.last().getIndex(), next.request.getSerializedSize());
+                answer = submitToRatis(next);
+                unapplied.recordAppend(next.firstIndex(), next.last().getIndex(), next.request.getSerializedSize());
             } finally {
-                checking.unlock();
+                validationLock.unlock();
             }
             finishWhenAnswered(next, answer);
         }
@@ -243,7 +243,7 @@ public final class AppendSequencer {
         DivisionInfo info = next.replica.getInfo();
         long applied = info.getLastAppliedIndex();
         return info.getLifeCycleState().isClosingOrClosed()
-                || unapplied.bytesBehind(applied) <= unappliedBytesMax(next.server)
+                || unapplied.bytesAfter(applied) <= unappliedBytesMax(next.server)
                 || applied >= next.replica.getRaftLog().getLastCommittedIndex();
     }
 
@@ -260,18 +260,18 @@ public final class AppendSequencer {
             return;
         }
         isRetryScheduled = true;
-        LATER.execute(() -> {
-            checking.lock();
+        RETRY_EXECUTOR.execute(() -> {
+            validationLock.lock();
             try {
                 isRetryScheduled = false;
             } finally {
-                checking.unlock();
+                validationLock.unlock();
             }
-            passWaiting();
+            submitWaiting();
         });
     }
 
-    private static CompletableFuture<AppendEntriesReplyProto> pass(Append append) {
+    private static CompletableFuture<AppendEntriesReplyProto> submitToRatis(Append append) {
         try {
             return append.server.appendEntriesAsync(append.request);
         } catch (IOException | RuntimeException e) {
@@ -292,11 +292,11 @@ public final class AppendSequencer {
             } else {
                 append.reply.completeExceptionally(failure);
                 if (!isRefused) {
-                    onAppendsEnded.accept(JavaUtils.unwrapCompletionException(failure));
+                    onAppendFailure.accept(JavaUtils.unwrapCompletionException(failure));
                 }
             }
             if (isAwaited) {
-                passWaiting();
+                submitWaiting();
             }
         });
     }
@@ -304,13 +304,13 @@ public final class AppendSequencer {
     /** Removes a finished append, and returns whether other appends are waiting. */
     @SuppressWarnings("ReferenceEquality") // equals() would compare every byte of the requests.
     private boolean remove(Append finished) {
-        checking.lock();
+        validationLock.lock();
         try {
             accepted.removeIf(each -> each == finished);
             appendFinished.signalAll();
             return !waiting.isEmpty();
         } finally {
-            checking.unlock();
+            validationLock.unlock();
         }
     }
 }

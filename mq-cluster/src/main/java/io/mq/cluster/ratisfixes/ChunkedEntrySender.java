@@ -24,7 +24,7 @@ final class ChunkedEntrySender {
      * version 0.2.0 does not understand chunks. The suffix makes that follower reject the request as addressed to
      * another replica.
      */
-    private static final ByteString IN_PIECES = ByteString.copyFromUtf8("/pieces");
+    private static final ByteString CHUNK_SUFFIX = ByteString.copyFromUtf8("/pieces");
 
     private final FollowerInfo follower;
 
@@ -42,19 +42,19 @@ final class ChunkedEntrySender {
     }
 
     static boolean isFor(ByteString recipient, ByteString replica) {
-        return recipient.equals(replica) || recipient.equals(replica.concat(IN_PIECES));
+        return recipient.equals(replica) || recipient.equals(replica.concat(CHUNK_SUFFIX));
     }
 
     /** Returns whether an entry is partly sent. Thread-safe. */
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return offset > 0;
     }
 
     /**
      * Points the follower's next index back at the partly sent entry. Call this before Ratis builds the next request.
      */
-    void goOn() {
-        if (isUnderWay()) {
+    void rewindToPartialEntry() {
+        if (isInProgress()) {
             if (follower.getNextIndex() == nextIndex) {
                 follower.setNextIndex(index);
                 nextIndex = index;
@@ -88,12 +88,12 @@ final class ChunkedEntrySender {
             index = placeholder.getIndex();
             offset = 0;
         }
-        LogEntryProto piece = contents.withPiece(placeholder, offset);
-        offset = contents.nextOffset(piece);
+        LogEntryProto chunk = contents.withChunk(placeholder, offset);
+        offset = contents.nextOffset(chunk);
         nextIndex = index + 1;
         ByteString recipient = logged.getServerRequest().getReplyId();
-        return sent.addEntries(piece)
-                .setServerRequest(logged.getServerRequest().toBuilder().setReplyId(recipient.concat(IN_PIECES)))
+        return sent.addEntries(chunk)
+                .setServerRequest(logged.getServerRequest().toBuilder().setReplyId(recipient.concat(CHUNK_SUFFIX)))
                 .build();
     }
 }

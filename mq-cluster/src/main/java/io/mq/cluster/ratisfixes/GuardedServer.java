@@ -39,10 +39,10 @@ public final class GuardedServer {
     public static RaftServer of(RaftServer server) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
-                    Optional<RaftRpcRequestProto> head =
-                            arguments != null && arguments.length == 1 ? head(arguments[0]) : Optional.empty();
-                    return head.isPresent()
-                            ? guard(server, recipient(server, head.get()), method, arguments[0])
+                    Optional<RaftRpcRequestProto> header =
+                            arguments != null && arguments.length == 1 ? header(arguments[0]) : Optional.empty();
+                    return header.isPresent()
+                            ? guard(server, recipient(server, header.get()), method, arguments[0])
                             : invoke(server, method, arguments);
                 });
     }
@@ -89,9 +89,9 @@ public final class GuardedServer {
     private static AppendEntriesRequestProto asLogged(AppendEntriesRequestProto sent, StateMachine replica)
             throws IOException {
         AppendEntriesRequestProto rest = replica instanceof LargeContents.Owner owner
-                ? owner.largeContents().keep(sent)
+                ? owner.largeContents().store(sent)
                 : sent;
-        return replica instanceof Payloads.StoragePolicy policy && policy.isKeepingPayloads()
+        return replica instanceof Payloads.StoragePolicy policy && policy.storesPayloadsSeparately()
                 ? Payloads.separated(rest)
                 : rest;
     }
@@ -107,17 +107,17 @@ public final class GuardedServer {
         }
     }
 
-    private static Division recipient(RaftServer server, RaftRpcRequestProto head) throws IOException {
+    private static Division recipient(RaftServer server, RaftRpcRequestProto header) throws IOException {
         RaftPeerId self = server.getId();
-        if (!ChunkedEntrySender.isFor(head.getReplyId(), self.toByteString())) {
+        if (!ChunkedEntrySender.isFor(header.getReplyId(), self.toByteString())) {
             throw new IOException("replica %s is gone; %s is at its address now"
-                    .formatted(head.getReplyId().toStringUtf8(), self));
+                    .formatted(header.getReplyId().toStringUtf8(), self));
         }
-        return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+        return server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     }
 
     /** Returns the header of a replica-to-replica request, or empty for any other argument. */
-    private static Optional<RaftRpcRequestProto> head(Object argument) {
+    private static Optional<RaftRpcRequestProto> header(Object argument) {
         if (argument instanceof AppendEntriesRequestProto request) {
             return Optional.of(request.getServerRequest());
         } else if (argument instanceof RequestVoteRequestProto request) {

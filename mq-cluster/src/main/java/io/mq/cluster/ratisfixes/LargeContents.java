@@ -23,10 +23,10 @@ public interface LargeContents {
      *
      * @param offset the byte offset of the chunk within the content
      */
-    LogEntryProto withPiece(LogEntryProto placeholder, int offset) throws IOException;
+    LogEntryProto withChunk(LogEntryProto placeholder, int offset) throws IOException;
 
     /** Returns the offset of the next chunk, or 0 if the given chunk is the last. */
-    int nextOffset(LogEntryProto withPiece);
+    int nextOffset(LogEntryProto withChunk);
 
     /**
      * Stores the large content in an append request from the leader.
@@ -34,5 +34,5 @@ public interface LargeContents {
      * @return the request to pass to Ratis, which has no entries after a non-final chunk
      * @throws IOException if the content cannot be stored or an earlier chunk is missing
      */
-    AppendEntriesRequestProto keep(AppendEntriesRequestProto sent) throws IOException;
+    AppendEntriesRequestProto store(AppendEntriesRequestProto sent) throws IOException;
 }

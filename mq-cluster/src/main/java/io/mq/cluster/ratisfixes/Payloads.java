@@ -42,7 +42,7 @@ public final class Payloads {
     public interface StoragePolicy {
 
         /** Returns whether the payloads of new entries are stored separately. */
-        boolean isKeepingPayloads();
+        boolean storesPayloadsSeparately();
     }
 
     private Payloads() {}
@@ -81,8 +81,8 @@ public final class Payloads {
     }
 
     /** Converts a request built from the leader's log to the network form, in which entries contain their payloads. */
-    static AppendEntriesRequestProto whole(AppendEntriesRequestProto logged) {
-        return withEach(logged, Payloads::isSeparate, Payloads::makeWhole);
+    static AppendEntriesRequestProto inlined(AppendEntriesRequestProto logged) {
+        return withEach(logged, Payloads::isSeparate, Payloads::inline);
     }
 
     private static void separate(StateMachineLogEntryProto.Builder content) {
@@ -91,7 +91,7 @@ public final class Payloads {
                 .setStateMachineEntry(StateMachineEntryProto.newBuilder().setStateMachineData(payload));
     }
 
-    private static void makeWhole(StateMachineLogEntryProto.Builder content) {
+    private static void inline(StateMachineLogEntryProto.Builder content) {
         content.setLogData(content.getStateMachineEntry().getStateMachineData()).clearStateMachineEntry();
     }
 

@@ -10,10 +10,10 @@ package io.mq.cluster.ratisfixes;
 public interface ReplicationHooks {
 
     /** Registers a callback that sends the current commit index to one follower. */
-    void following(Runnable wake);
+    void addCommitListener(Runnable wake);
 
-    /** Removes a callback that was registered with {@link #following}. */
-    void followingEnds(Runnable wake);
+    /** Removes a callback that was registered with {@link #addCommitListener}. */
+    void removeCommitListener(Runnable wake);
 
     /**
      * Returns whether requests from other replicas are accepted. Requests must be rejected while the log is being

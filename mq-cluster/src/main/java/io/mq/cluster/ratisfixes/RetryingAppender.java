@@ -38,13 +38,13 @@ final class RetryingAppender extends GrpcLogAppender {
     private static final long PAUSE_MILLIS = 50;
 
     /** A follower that has replied within this time counts as responsive. */
-    private static final long ANSWERING_MILLIS = 500;
+    private static final long RESPONSIVE_MILLIS = 500;
 
     /**
      * A follower that has not replied for this long (several heartbeat intervals) counts as unresponsive. It is sent
      * heartbeats but no entries.
      */
-    private static final long SILENT_MILLIS = 2_000;
+    private static final long UNRESPONSIVE_MILLIS = 2_000;
 
     private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -57,7 +57,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final ChunkedEntrySender pieces;
+    private final ChunkedEntrySender chunks;
 
     /**
      * The lowest index that this appender has sent. This field and those below are confined to the appender's thread.
@@ -72,18 +72,18 @@ final class RetryingAppender extends GrpcLogAppender {
 
     RetryingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
-        this.pieces = new ChunkedEntrySender(follower);
+        this.chunks = new ChunkedEntrySender(follower);
     }
 
     @Override
     public void run() throws IOException {
         if (getServer().getStateMachine() instanceof ReplicationHooks hooks) {
             Runnable wake = this::notifyImmediately;
-            hooks.following(wake);
+            hooks.addCommitListener(wake);
             try {
                 runWithRetries();
             } finally {
-                hooks.followingEnds(wake);
+                hooks.removeCommitListener(wake);
             }
         } else {
             runWithRetries();
@@ -113,16 +113,16 @@ final class RetryingAppender extends GrpcLogAppender {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean isHeartbeat)
             throws RaftLogIOException {
-        pieces.goOn();
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isSilent());
+        chunks.rewindToPartialEntry();
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
         if (request == null || request.getEntriesCount() == 0) {
             return request;
         }
         firstSent = Math.min(firstSent, request.getEntries(0).getIndex());
-        AppendEntriesRequestProto whole = Payloads.whole(request);
+        AppendEntriesRequestProto whole = Payloads.inlined(request);
         try {
             return getServer().getStateMachine() instanceof LargeContents.Owner owner
-                    ? pieces.next(whole, owner.largeContents())
+                    ? chunks.next(whole, owner.largeContents())
                     : whole;
         } catch (IOException e) {
             throw new RaftLogIOException("an entry cannot be read: %s".formatted(e.getMessage()), e);
@@ -134,11 +134,11 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     @Override
     public long getWaitTimeMs() {
-        return isSilent() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+        return isUnresponsive() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
     }
 
-    private boolean isSilent() {
-        return answeredMillisAgo() > SILENT_MILLIS;
+    private boolean isUnresponsive() {
+        return answeredMillisAgo() > UNRESPONSIVE_MILLIS;
     }
 
     private long answeredMillisAgo() {
@@ -160,7 +160,7 @@ final class RetryingAppender extends GrpcLogAppender {
 
     private boolean hasWork() {
         try {
-            return pieces.isUnderWay()
+            return chunks.isInProgress()
                     || super.shouldSendAppendEntries()
                     || getLeaderState().isFollowerBootstrapping(getFollower());
         } catch (IllegalStateException e) {
@@ -171,15 +171,15 @@ final class RetryingAppender extends GrpcLogAppender {
 
     @Override
     public boolean shouldSendAppendEntries() {
-        sendAgainWhatIsLost();
-        return pieces.isUnderWay() || super.shouldSendAppendEntries();
+        resendUnacknowledged();
+        return chunks.isInProgress() || super.shouldSendAppendEntries();
     }
 
     /** Rewinds the follower's next index if replies were lost. The follower ignores entries that it already has. */
-    private void sendAgainWhatIsLost() {
-        long unsure = Math.max(getFollower().getMatchIndex() + 1, firstSent);
-        long unknown = Math.max(unsure, getRaftLog().getStartIndex());
-        if (unknown >= getFollower().getNextIndex() || hasPendingDataRequests()) {
+    private void resendUnacknowledged() {
+        long firstUnacknowledged = Math.max(getFollower().getMatchIndex() + 1, firstSent);
+        long resendFrom = Math.max(firstUnacknowledged, getRaftLog().getStartIndex());
+        if (resendFrom >= getFollower().getNextIndex() || hasPendingDataRequests()) {
             lostNanos = 0;
             return;
         }
@@ -188,16 +188,16 @@ final class RetryingAppender extends GrpcLogAppender {
             lostNanos = now;
         } else if (now - lostNanos > LOST_NANOS) {
             lostNanos = 0;
-            getFollower().computeNextIndex(next -> Math.min(next, unknown));
+            getFollower().computeNextIndex(next -> Math.min(next, resendFrom));
         }
     }
 
     /** Sends the commit index to the follower now. An unresponsive follower gets the index after it replies again. */
     private void notifyImmediately() {
-        boolean isThere = answeredMillisAgo() < ANSWERING_MILLIS;
+        boolean isResponsive = answeredMillisAgo() < RESPONSIVE_MILLIS;
         // Send no heartbeat if an append is pending. The append carries the commit index anyway, and the follower
         // ignores a heartbeat's commit index during an append.
-        if (isThere && !hasPendingDataRequests() && !hasAppendEntries()) {
+        if (isResponsive && !hasPendingDataRequests() && !hasAppendEntries()) {
             triggerHeartbeat();
         }
     }

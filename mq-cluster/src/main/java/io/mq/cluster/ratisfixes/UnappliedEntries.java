@@ -12,14 +12,14 @@ final class UnappliedEntries {
     private long bytes;
 
     /** Records an append. It replaces any earlier entries from index {@code first} on. */
-    void took(long first, long last, long size) {
+    void recordAppend(long first, long last, long size) {
         forget(bytesByLast.tailMap(first, true));
         bytesByLast.put(last, size);
         bytes += size;
     }
 
     /** Returns the size in bytes of the appends that extend beyond the applied index. */
-    long bytesBehind(long applied) {
+    long bytesAfter(long applied) {
         forget(bytesByLast.headMap(applied, true));
         return bytes;
     }

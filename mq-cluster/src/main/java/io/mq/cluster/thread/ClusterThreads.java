@@ -31,7 +31,7 @@ public final class ClusterThreads {
     /**
      * Creates a bounded executor. Idle threads exit, and tasks are rejected while {@code waitingMax} tasks are queued.
      */
-    public static ExecutorService few(String name, int threads, int waitingMax) {
+    public static ExecutorService boundedPool(String name, int threads, int waitingMax) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), named(name));
         executor.allowCoreThreadTimeOut(true);

@@ -72,7 +72,7 @@ class VoterCoordinatorTest {
     void unreachableVoterIsReplacedAfterTimeout() {
         List<NodeInfo> present = nodes("n1", "n2", "n4");
         coordinator.step("n1", present, threeOfFour());
-        pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
+        pass(VoterCoordinator.REPLACE_AFTER.minusSeconds(1));
         coordinator.step("n1", present, threeOfFour());
         assertThat(asked).isEmpty();
         pass(Duration.ofSeconds(1));
@@ -87,7 +87,7 @@ class VoterCoordinatorTest {
     @Test
     void replacementTimeoutRestartsWhenVoterReturns() {
         coordinator.step("n1", nodes("n1", "n2", "n4"), threeOfFour());
-        pass(VoterCoordinator.GONE_AFTER.minusSeconds(1));
+        pass(VoterCoordinator.REPLACE_AFTER.minusSeconds(1));
         coordinator.step("n1", nodes("n1", "n2", "n3", "n4"), threeOfFour());
         pass(Duration.ofSeconds(2));
         coordinator.step("n1", nodes("n1", "n2", "n4"), threeOfFour());
@@ -101,7 +101,7 @@ class VoterCoordinatorTest {
     @Test
     void onlyCoordinatorRequestsVoterChanges() {
         coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
-        pass(VoterCoordinator.GONE_AFTER);
+        pass(VoterCoordinator.REPLACE_AFTER);
         coordinator.step("n4", nodes("n2", "n3", "n4"), threeOfFour());
         assertThat(asked).isEmpty();
         coordinator.step("n2", nodes("n2", "n3", "n4"), threeOfFour());

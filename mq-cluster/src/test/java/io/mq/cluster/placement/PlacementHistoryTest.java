@@ -52,9 +52,9 @@ class PlacementHistoryTest {
             change(nodes, random);
             List<Nomination> nominations = nominate(random);
             check(nominations);
-            nominations.stream().filter(each -> random.nextInt(4) > 0).forEach(this::follow);
+            nominations.stream().filter(each -> random.nextInt(4) > 0).forEach(this::applyNomination);
         }
-        nominate(random).forEach(this::follow);
+        nominate(random).forEach(this::applyNomination);
         assertThat(nominate(random)).as("nominations after all were applied").isEmpty();
         assertThat(sumOfSquares(loads())).as("balance of %s", shards).isEqualTo(leastSumOfSquares());
     }
@@ -107,7 +107,7 @@ class PlacementHistoryTest {
         });
     }
 
-    private void follow(Nomination nomination) {
+    private void applyNomination(Nomination nomination) {
         lead(nomination.shard(), shards.get(nomination.shard()).nodes(), Optional.of(nomination.node()));
     }
 
@@ -130,13 +130,13 @@ class PlacementHistoryTest {
      */
     private long leastSumOfSquares() {
         List<ShardReplicas> placeable = shards.values().stream()
-                .filter(shard -> shard.nodes().stream().anyMatch(this::isAble))
+                .filter(shard -> shard.nodes().stream().anyMatch(this::isEligible))
                 .toList();
         Map<String, List<ShardReplicas>> led = new TreeMap<>();
-        present.stream().filter(this::isAble).forEach(node -> led.put(node, new ArrayList<>()));
+        present.stream().filter(this::isEligible).forEach(node -> led.put(node, new ArrayList<>()));
         for (ShardReplicas shard : placeable) {
             String end = shard.nodes().stream()
-                    .filter(this::isAble)
+                    .filter(this::isEligible)
                     .flatMap(node -> reachable(node, led).stream())
                     .min((left, right) ->
                             Integer.compare(led.get(left).size(), led.get(right).size()))
@@ -148,7 +148,7 @@ class PlacementHistoryTest {
                 .sum();
     }
 
-    private boolean isAble(String node) {
+    private boolean isEligible(String node) {
         return present.contains(node) && !draining.contains(node);
     }
 
@@ -157,7 +157,7 @@ class PlacementHistoryTest {
         List<String> open = new ArrayList<>(reached);
         while (!open.isEmpty()) {
             for (ShardReplicas shard : led.get(open.remove(0))) {
-                shard.nodes().stream().filter(this::isAble).filter(reached::add).forEach(open::add);
+                shard.nodes().stream().filter(this::isEligible).filter(reached::add).forEach(open::add);
             }
         }
         return reached;
@@ -166,7 +166,7 @@ class PlacementHistoryTest {
     /** Assigns a shard by a depth-first search for a chain of moves that ends at the given node. */
     private boolean place(ShardReplicas shard, String end, Map<String, List<ShardReplicas>> led, Set<String> tried) {
         for (String node : shard.nodes()) {
-            if (!isAble(node) || !tried.add(node)) {
+            if (!isEligible(node) || !tried.add(node)) {
                 continue;
             }
             if (node.equals(end)) {

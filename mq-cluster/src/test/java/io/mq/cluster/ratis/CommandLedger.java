@@ -43,9 +43,9 @@ final class CommandLedger {
     synchronized void verify(RecordingStateMachine machine) {
         assertThat(unexpected).as("missing or invalid results").isEmpty();
         List<String> applied = machine.applied();
-        Map<String, Integer> places = new HashMap<>();
+        Map<String, Integer> positions = new HashMap<>();
         for (int i = 0; i < applied.size(); i++) {
-            assertThat(places.put(applied.get(i), i))
+            assertThat(positions.put(applied.get(i), i))
                     .as("earlier position of %s, which was applied again at %d", applied.get(i), i)
                     .isNull();
         }
@@ -53,10 +53,10 @@ final class CommandLedger {
                 .as("refused and applied")
                 .isEmpty();
         acknowledged.forEach((producer, commands) -> {
-            assertThat(commands.stream().filter(each -> !places.containsKey(each)))
+            assertThat(commands.stream().filter(each -> !positions.containsKey(each)))
                     .as("acknowledged and lost")
                     .isEmpty();
-            assertThat(commands.stream().map(places::get).toList())
+            assertThat(commands.stream().map(positions::get).toList())
                     .as("positions of the acknowledged commands of %s", producer)
                     .isSorted();
         });

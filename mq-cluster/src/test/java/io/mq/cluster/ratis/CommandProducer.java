@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CommandProducer extends Thread {
 
-    private static final int AT_ONCE_MAX = 8;
+    private static final int BURST_MAX = 8;
     private static final int IDLE_MILLIS = 20;
 
     /**
@@ -36,7 +36,7 @@ final class CommandProducer extends Thread {
     private final ReplicaGroup group;
     private final CommandLedger ledger;
     private final Random random;
-    private volatile boolean isOver;
+    private volatile boolean isStopped;
     private int number;
 
     CommandProducer(String producer, ReplicaGroup group, CommandLedger ledger, Random random) {
@@ -49,13 +49,13 @@ final class CommandProducer extends Thread {
 
     /** Stops the producer, and waits until every submitted command has a result. */
     void end() throws InterruptedException {
-        isOver = true;
+        isStopped = true;
         join();
     }
 
     @Override
     public void run() {
-        while (!isOver) {
+        while (!isStopped) {
             Optional<Replica> target = target();
             if (target.isEmpty() || !submitTo(target.get())) {
                 idle();
@@ -85,12 +85,12 @@ final class CommandProducer extends Thread {
     /** Submits a few commands, and returns whether any was acknowledged. */
     private boolean submitTo(Replica target) {
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
-        int count = 1 + random.nextInt(AT_ONCE_MAX);
+        int count = 1 + random.nextInt(BURST_MAX);
         for (int i = 0; i < count; i++) {
             int filler = random.nextInt(LARGE_ONE_IN) == 0 ? Payloads.BYTES_MIN : 0;
             String text = "%s:%d".formatted(producer, number++) + " ".repeat(filler);
             CompletableFuture<Boolean> answer = target.journal().submit(command(text));
-            answers.add(answer.handle((value, failure) -> note(text, failure))
+            answers.add(answer.handle((value, failure) -> recordResult(text, failure))
                     .completeOnTimeout(null, ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                     .thenApply(isAcknowledged -> {
                         if (isAcknowledged == null) {
@@ -102,7 +102,7 @@ final class CommandProducer extends Thread {
         return answers.stream().map(CompletableFuture::join).reduce(false, Boolean::logicalOr);
     }
 
-    private boolean note(String text, Throwable failure) {
+    private boolean recordResult(String text, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause == null) {
             ledger.acknowledge(producer, text);

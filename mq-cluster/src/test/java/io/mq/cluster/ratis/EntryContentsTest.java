@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class EntryContentsTest {
 
     private static final Path CURRENT = Path.of("/raft/shards/group/current");
-    private static final Path ENGINES_FILE = CURRENT.resolve("log_1-1");
+    private static final Path SEGMENT_FILE = CURRENT.resolve("log_1-1");
     private static final ByteString PAYLOAD = ByteString.copyFromUtf8("many messages");
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -36,7 +36,7 @@ class EntryContentsTest {
         contents = new EntryContents(disk, Path.of("/raft"), "0", DataApi.DEFAULT, damages::add);
         contents.write(entry(PAYLOAD), null).join();
         disk.createDirectories(CURRENT);
-        disk.replace(ENGINES_FILE, new byte[1]);
+        disk.replace(SEGMENT_FILE, new byte[1]);
     }
 
     @AfterEach
@@ -54,23 +54,23 @@ class EntryContentsTest {
                 .build();
     }
 
-    private void forgetIt() {
-        contents.forget(CURRENT, 2, 1).join();
+    private void releaseEntry() {
+        contents.releasePurged(CURRENT, 2, 1).join();
         contents.close();
     }
 
     @Test
     void payloadIsKeptWhileItsEntryIsInASegmentFile() {
-        forgetIt();
+        releaseEntry();
         assertThat(contents.read(entry(ByteString.EMPTY), null)).isCompletedWithValue(PAYLOAD);
     }
 
     @Test
     void powerFailureDoesNotRestoreEntryWhosePayloadWasReleased() throws IOException {
-        disk.delete(ENGINES_FILE);
-        forgetIt();
+        disk.delete(SEGMENT_FILE);
+        releaseEntry();
         assertThat(contents.bytes()).isZero();
-        assertThat(disk.afterPowerCut(Survival.NOTHING, new Random(1)).exists(ENGINES_FILE))
+        assertThat(disk.afterPowerCut(Survival.NOTHING, new Random(1)).exists(SEGMENT_FILE))
                 .isFalse();
     }
 
@@ -79,8 +79,8 @@ class EntryContentsTest {
      */
     @Test
     void readOfPurgedPayloadIsNotReportedAsCorruption() throws IOException {
-        disk.delete(ENGINES_FILE);
-        forgetIt();
+        disk.delete(SEGMENT_FILE);
+        releaseEntry();
         assertThatExceptionOfType(UncheckedIOException.class)
                 .isThrownBy(() -> contents.read(entry(ByteString.EMPTY), null))
                 .withMessageContaining("has purged");

@@ -32,7 +32,7 @@ final class FsyncGate implements StateMachine.DataApi {
     }
 
     /** Makes all later fsyncs fail. */
-    synchronized void breakDown() {
+    synchronized void failAll() {
         failures = Integer.MAX_VALUE;
     }
 

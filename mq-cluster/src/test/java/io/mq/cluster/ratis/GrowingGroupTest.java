@@ -50,7 +50,7 @@ class GrowingGroupTest {
 
         private final List<String> senders = new CopyOnWriteArrayList<>();
         private final AtomicInteger failures = new AtomicInteger();
-        private volatile Duration taking = Duration.ZERO;
+        private volatile Duration fetchDuration = Duration.ZERO;
 
         @Override
         public void changed() {
@@ -71,7 +71,7 @@ class GrowingGroupTest {
                             throw new UncheckedIOException(e);
                         }
                     },
-                    CompletableFuture.delayedExecutor(taking.toMillis(), TimeUnit.MILLISECONDS));
+                    CompletableFuture.delayedExecutor(fetchDuration.toMillis(), TimeUnit.MILLISECONDS));
         }
     }
 
@@ -131,7 +131,7 @@ class GrowingGroupTest {
                 .orElseThrow();
         group.stop(lost);
         Replica next = group.start("c.2", LogPosition.START, new Fetching());
-        next.shard().await();
+        next.shard().createEmpty();
         assertThat(first.membership().add("c.2", next.node().self().getAddress(), Optional.of("c.1"), 3))
                 .succeedsWithin(SOON);
         submit(first, "two");
@@ -150,9 +150,9 @@ class GrowingGroupTest {
         group.join(lost);
         group.stop(lost);
         Fetching slow = new Fetching();
-        slow.taking = Duration.ofSeconds(4);
+        slow.fetchDuration = Duration.ofSeconds(4);
         Replica next = group.startInPlaceOf("c.1", "c.2", slow);
-        next.shard().await();
+        next.shard().createEmpty();
         // In production, a node reconnects like this when a peer becomes reachable again.
         first.reconnect("c.1");
         assertThat(first.membership().add("c.2", next.node().self().getAddress(), Optional.of("c.1"), 3))
@@ -200,7 +200,7 @@ class GrowingGroupTest {
                     return true;
                 });
         await().atMost(SOON).until(() -> second.shard().status().isLeading());
-        assertThat(second.shard().status().matching()).containsOnlyKeys("a", "c");
+        assertThat(second.shard().status().matchIndexes()).containsOnlyKeys("a", "c");
         group.stop(second);
         first.membership().startElection("b");
         Replica next = group.leader();

@@ -37,7 +37,7 @@ class LargeEntriesTest {
 
     private static LargeEntries open(SimulatedDisk disk) throws IOException {
         LargeEntries opened = LargeEntries.open(disk, DIRECTORY);
-        opened.keepFrom(ENTRY_BYTES_MAX);
+        opened.setThreshold(ENTRY_BYTES_MAX);
         return opened;
     }
 
@@ -59,15 +59,15 @@ class LargeEntriesTest {
     }
 
     /** Stores a large entry, and returns its placeholder in the log. */
-    private LogEntryProto kept(long index) throws IOException {
-        return entries.keep(request(entry(index, LARGE))).getEntries(0);
+    private LogEntryProto storeLarge(long index) throws IOException {
+        return entries.store(request(entry(index, LARGE))).getEntries(0);
     }
 
     @Test
     void largeEntryIsLoggedAsPlaceholder() throws IOException {
         LogEntryProto small = entry(1, ByteString.copyFromUtf8("more than 8 bytes"));
-        assertThat(entries.keep(request(small))).isEqualTo(request(small));
-        AppendEntriesRequestProto logged = entries.keep(request(small, entry(2, LARGE)));
+        assertThat(entries.store(request(small))).isEqualTo(request(small));
+        AppendEntriesRequestProto logged = entries.store(request(small, entry(2, LARGE)));
         assertThat(logged.getEntries(0)).isSameAs(small);
         assertThat(logged.getEntries(1).getSerializedSize()).isLessThan(ENTRY_BYTES_MAX);
         assertThat(entries.content(small))
@@ -77,54 +77,54 @@ class LargeEntriesTest {
         assertThat(entries.isPlaceholder(logged.getEntries(1))).isTrue();
     }
 
-    private List<LogEntryProto> pieces(LogEntryProto placeholder) throws IOException {
-        List<LogEntryProto> pieces = new ArrayList<>();
+    private List<LogEntryProto> chunks(LogEntryProto placeholder) throws IOException {
+        List<LogEntryProto> chunks = new ArrayList<>();
         int offset = 0;
         do {
-            pieces.add(entries.withPiece(placeholder, offset));
-            offset = entries.nextOffset(pieces.get(pieces.size() - 1));
+            chunks.add(entries.withChunk(placeholder, offset));
+            offset = entries.nextOffset(chunks.get(chunks.size() - 1));
         } while (offset > 0);
-        return pieces;
+        return chunks;
     }
 
     @Test
     void followerReceivesLargeEntryInChunks() throws IOException {
-        LogEntryProto placeholder = kept(1);
-        List<LogEntryProto> pieces = pieces(placeholder);
-        assertThat(pieces).hasSize(3);
+        LogEntryProto placeholder = storeLarge(1);
+        List<LogEntryProto> chunks = chunks(placeholder);
+        assertThat(chunks).hasSize(3);
         SimulatedDisk another = new SimulatedDisk();
         LargeEntries follower = open(another);
-        assertThat(follower.keep(request(pieces.get(0))).getEntriesList()).isEmpty();
+        assertThat(follower.store(request(chunks.get(0))).getEntriesList()).isEmpty();
         assertThatIOException()
-                .isThrownBy(() -> follower.keep(request(pieces.get(2))))
+                .isThrownBy(() -> follower.store(request(chunks.get(2))))
                 .withMessageContaining("missing");
         // The leader starts again from the first chunk.
-        assertThat(follower.keep(request(pieces.get(0))).getEntriesList()).isEmpty();
-        assertThat(follower.keep(request(pieces.get(1))).getEntriesList()).isEmpty();
-        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(placeholder));
+        assertThat(follower.store(request(chunks.get(0))).getEntriesList()).isEmpty();
+        assertThat(follower.store(request(chunks.get(1))).getEntriesList()).isEmpty();
+        assertThat(follower.store(request(chunks.get(2)))).isEqualTo(request(placeholder));
         assertThat(follower.content(placeholder)).isEqualTo(LARGE);
-        assertThat(follower.keep(request(pieces.get(2)))).isEqualTo(request(placeholder));
+        assertThat(follower.store(request(chunks.get(2)))).isEqualTo(request(placeholder));
         assertThat(another.list(DIRECTORY)).hasSize(1);
     }
 
     @Test
     void corruptTransferIsRejectedAndCanBeRepeated() throws IOException {
-        LogEntryProto placeholder = kept(1);
-        List<LogEntryProto> pieces = pieces(placeholder);
+        LogEntryProto placeholder = storeLarge(1);
+        List<LogEntryProto> chunks = chunks(placeholder);
         Path file = disk.list(DIRECTORY).get(0);
         byte[] content = disk.content(file);
         content[50] ^= 1;
         disk.setContent(file, content);
         entries = open(disk);
-        LogEntryProto damaged = entries.withPiece(placeholder, 0);
+        LogEntryProto damaged = entries.withChunk(placeholder, 0);
         LargeEntries follower = open(new SimulatedDisk());
-        follower.keep(request(damaged));
-        follower.keep(request(pieces.get(1)));
+        follower.store(request(damaged));
+        follower.store(request(chunks.get(1)));
         assertThatIOException()
-                .isThrownBy(() -> follower.keep(request(pieces.get(2))))
+                .isThrownBy(() -> follower.store(request(chunks.get(2))))
                 .withMessageContaining("damaged");
-        for (LogEntryProto piece : pieces) {
-            follower.keep(request(piece));
+        for (LogEntryProto chunk : chunks) {
+            follower.store(request(chunk));
         }
         assertThat(follower.content(placeholder)).isEqualTo(LARGE);
     }
@@ -135,14 +135,14 @@ class LargeEntriesTest {
      */
     @Test
     void storedContentSurvivesPowerFailure() throws IOException {
-        LogEntryProto placeholder = kept(1);
+        LogEntryProto placeholder = storeLarge(1);
         SimulatedDisk after = disk.afterPowerCut(Survival.NOTHING, new Random(1));
         assertThat(open(after).content(placeholder)).isEqualTo(LARGE);
     }
 
     @Test
     void readOfCorruptContentFails() throws IOException {
-        LogEntryProto placeholder = kept(1);
+        LogEntryProto placeholder = storeLarge(1);
         Path file = disk.list(DIRECTORY).get(0);
         byte[] content = disk.content(file);
         content[50] ^= 1;
@@ -155,12 +155,12 @@ class LargeEntriesTest {
 
     @Test
     void filesOfPurgedEntriesAreDeleted() throws IOException {
-        kept(1);
-        kept(3);
+        storeLarge(1);
+        storeLarge(3);
         assertThat(entries.bytes()).isEqualTo(2L * LARGE.size());
-        entries.forget(1, 3);
+        entries.deletePurged(1, 3);
         assertThat(disk.list(DIRECTORY)).hasSize(2);
-        entries.forget(2, 3);
+        entries.deletePurged(2, 3);
         assertThat(disk.list(DIRECTORY)).hasSize(1);
         assertThat(entries.bytes()).isEqualTo(LARGE.size());
     }
@@ -171,74 +171,74 @@ class LargeEntriesTest {
      */
     @Test
     void fileFoundAtStartupIsDeletedOnceAllEarlierEntriesArePurged() throws IOException {
-        kept(1);
+        storeLarge(1);
         entries = open(disk);
-        entries.forget(5, 10);
-        entries.forget(10, 20);
+        entries.deletePurged(5, 10);
+        entries.deletePurged(10, 20);
         assertThat(disk.list(DIRECTORY)).hasSize(1);
-        entries.forget(11, 20);
+        entries.deletePurged(11, 20);
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
     /** Simulates a node that was killed after it stored the content, but before it logged the placeholder. */
     @Test
     void fileResentAfterRestartIsKeptUntilItsEntryIsPurged() throws IOException {
-        LogEntryProto placeholder = kept(11);
-        List<LogEntryProto> pieces = pieces(placeholder);
+        LogEntryProto placeholder = storeLarge(11);
+        List<LogEntryProto> chunks = chunks(placeholder);
         entries = open(disk);
-        entries.forget(1, 10);
-        for (LogEntryProto piece : pieces) {
-            entries.keep(request(piece));
+        entries.deletePurged(1, 10);
+        for (LogEntryProto chunk : chunks) {
+            entries.store(request(chunk));
         }
-        entries.forget(11, 11);
+        entries.deletePurged(11, 11);
         assertThat(entries.content(placeholder)).isEqualTo(LARGE);
-        entries.forget(12, 12);
+        entries.deletePurged(12, 12);
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
     @Test
     void writeToAFullDiskLeavesNothingBehind() throws IOException {
-        List<LogEntryProto> pieces = pieces(kept(1));
+        List<LogEntryProto> chunks = chunks(storeLarge(1));
         SimulatedDisk small = new SimulatedDisk();
         small.setCapacity(LARGE.size() - 1);
         LargeEntries full = open(small);
-        assertThatIOException().isThrownBy(() -> full.keepProposed(client, 2, LARGE));
+        assertThatIOException().isThrownBy(() -> full.storeProposed(client, 2, LARGE));
         assertThat(small.list(DIRECTORY)).isEmpty();
-        full.keep(request(pieces.get(0)));
-        full.keep(request(pieces.get(1)));
-        assertThatIOException().isThrownBy(() -> full.keep(request(pieces.get(2))));
+        full.store(request(chunks.get(0)));
+        full.store(request(chunks.get(1)));
+        assertThatIOException().isThrownBy(() -> full.store(request(chunks.get(2))));
         assertThat(small.list(DIRECTORY)).isEmpty();
     }
 
     @Test
     void partialFileIsDeletedWhenAnotherEntryArrives() throws IOException {
-        List<LogEntryProto> given = pieces(kept(1));
-        List<LogEntryProto> next = pieces(kept(2));
+        List<LogEntryProto> given = chunks(storeLarge(1));
+        List<LogEntryProto> next = chunks(storeLarge(2));
         SimulatedDisk another = new SimulatedDisk();
         LargeEntries follower = open(another);
-        follower.keep(request(given.get(0)));
-        follower.keep(request(next.get(0)));
+        follower.store(request(given.get(0)));
+        follower.store(request(next.get(0)));
         assertThat(another.list(DIRECTORY)).hasSize(1);
     }
 
     @Test
     void fileOfRejectedProposalIsDeleted() throws IOException {
-        ByteString placeholder = entries.keepProposed(client, 1, LARGE);
-        entries.keepProposed(client, 2, LARGE);
+        ByteString placeholder = entries.storeProposed(client, 1, LARGE);
+        entries.storeProposed(client, 2, LARGE);
         entries.appended(entry(1, placeholder).getStateMachineLogEntry(), () -> 7);
-        entries.refused(client, 1);
+        entries.deleteRejected(client, 1);
         assertThat(disk.list(DIRECTORY)).hasSize(2);
-        entries.refused(client, 2);
-        entries.refused(client, 3);
+        entries.deleteRejected(client, 2);
+        entries.deleteRejected(client, 3);
         assertThat(disk.list(DIRECTORY)).hasSize(1);
     }
 
     @Test
     void temporaryFilesAreDeletedOnOpen() throws IOException {
-        entries.keep(request(pieces(kept(1)).get(0)));
+        entries.store(request(chunks(storeLarge(1)).get(0)));
         LargeEntries follower = open(disk);
-        follower.forget(0, 0);
-        follower.forget(1, 1);
+        follower.deletePurged(0, 0);
+        follower.deletePurged(1, 1);
         disk.create(DIRECTORY.resolve("some.tmp")).close();
         open(disk);
         assertThat(disk.list(DIRECTORY)).isEmpty();

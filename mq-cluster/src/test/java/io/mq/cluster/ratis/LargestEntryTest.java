@@ -1,7 +1,7 @@
 package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
-import static io.mq.core.journal.RecordingStateMachine.remembered;
+import static io.mq.core.journal.RecordingStateMachine.abbreviate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
@@ -62,10 +62,10 @@ class LargestEntryTest {
             String last = text('b', LARGEST);
             submit(group.othersThan(leader).get(0), last);
             group.start(away.id());
-            group.awaitAgreement(remembered(last));
+            group.awaitAgreement(abbreviate(last));
             assertThat(group.running())
                     .allSatisfy(each -> assertThat(each.machine().applied())
-                            .containsExactly(remembered(text('a', LARGEST)), remembered(last)));
+                            .containsExactly(abbreviate(text('a', LARGEST)), abbreviate(last)));
         }
     }
 
@@ -80,13 +80,13 @@ class LargestEntryTest {
             submit(first, text('a', LARGE));
             Replica strict = group.othersThan(first).get(0);
             Replica away = group.othersThan(first).get(1);
-            group.awaitAgreement(remembered(text('a', LARGE)));
+            group.awaitAgreement(abbreviate(text('a', LARGE)));
             group.stop(strict);
             Replica again = group.start(strict.id(), permitting(64 << 10));
-            group.awaitAgreement(remembered(text('a', LARGE)));
+            group.awaitAgreement(abbreviate(text('a', LARGE)));
             group.stop(away);
             submit(first, text('b', LARGE));
-            group.awaitAgreement(remembered(text('b', LARGE)));
+            group.awaitAgreement(abbreviate(text('b', LARGE)));
             group.stop(first);
             group.start(away.id());
             submit(group.leader(), "last");
@@ -94,7 +94,7 @@ class LargestEntryTest {
             assertThat(again.info().isLeader()).isTrue();
             assertThat(group.running())
                     .allSatisfy(each -> assertThat(each.machine().applied())
-                            .containsExactly(remembered(text('a', LARGE)), remembered(text('b', LARGE)), "last"));
+                            .containsExactly(abbreviate(text('a', LARGE)), abbreviate(text('b', LARGE)), "last"));
         }
     }
 }

@@ -60,7 +60,7 @@ class LateAppendsTest {
     private TermIndex end;
 
     @BeforeEach
-    void leaveAFollowerAlone() throws IOException {
+    void startFollowerAndStopLeader() throws IOException {
         group = ReplicaGroup.start(directory, List.of("late-a", "late-b"), ReplicaGroup.ELECTION_TIMEOUT);
         Replica first = group.leader();
         leader = first.id();
@@ -119,7 +119,7 @@ class LateAppendsTest {
     }
 
     /** Returns the first 1 MiB chunk of a 17 MiB entry. */
-    private static LogEntryProto firstPiece(long term, long index) {
+    private static LogEntryProto firstChunk(long term, long index) {
         ByteString placeholder = ByteString.copyFrom(
                 ByteBuffer.allocate(8).putInt(17 << 20).putInt(1).flip());
         LogEntryProto.Builder entry = entry(term, index, placeholder);
@@ -146,7 +146,7 @@ class LateAppendsTest {
         TermIndex accepted = TermIndex.valueOf(term, index);
 
         assertSuccess(server.appendEntriesAsync(request(term, accepted, index + 1)
-                .addEntries(firstPiece(term, index + 1))
+                .addEntries(firstChunk(term, index + 1))
                 .build()));
         assertThat(follower.shard().progress().commitIndex())
                 .as("after a chunk")

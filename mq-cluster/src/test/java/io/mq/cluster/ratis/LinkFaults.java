@@ -23,19 +23,19 @@ final class LinkFaults {
      * The faults to inject into responses to a leader, keyed by the responding node. Such a fault occurs after that
      * node has processed the request.
      */
-    private static final Map<String, LinkFault> ANSWERS = new ConcurrentHashMap<>();
+    private static final Map<String, LinkFault> RESPONSE_FAULTS = new ConcurrentHashMap<>();
 
     private record Link(String from, String to) {}
 
     /** A fault that affects a message. A delay blocks the receiver's thread. */
     private interface LinkFault {
-        void befall(String from, String to, Object[] message);
+        void inject(String from, String to, Object[] message);
     }
 
     static {
-        CodeInjectionForTesting.put("RaftServerImpl.appendEntries", LinkFaults::carry);
-        CodeInjectionForTesting.put("RaftServerImpl.requestVote", LinkFaults::carry);
-        CodeInjectionForTesting.put("RaftServerImpl.appendEntries.logComplete", LinkFaults::answer);
+        CodeInjectionForTesting.put("RaftServerImpl.appendEntries", LinkFaults::interceptRequest);
+        CodeInjectionForTesting.put("RaftServerImpl.requestVote", LinkFaults::interceptRequest);
+        CodeInjectionForTesting.put("RaftServerImpl.appendEntries.logComplete", LinkFaults::interceptResponse);
     }
 
     private LinkFaults() {}
@@ -46,15 +46,15 @@ final class LinkFaults {
 
     /** Loses one message in three, and delays the others. */
     static void degrade(String from, String to, int delayMillisMax, Random random) {
-        FAULTS.put(new Link(from, to), rough(delayMillisMax, random));
+        FAULTS.put(new Link(from, to), lossy(delayMillisMax, random));
     }
 
     /** Drops or delays a node's responses to leaders. */
     static void degradeResponses(String from, int delayMillisMax, Random random) {
-        ANSWERS.put(from, rough(delayMillisMax, random));
+        RESPONSE_FAULTS.put(from, lossy(delayMillisMax, random));
     }
 
-    private static LinkFault rough(int delayMillisMax, Random random) {
+    private static LinkFault lossy(int delayMillisMax, Random random) {
         return (sender, receiver, message) -> {
             if (random.nextInt(3) == 0) {
                 lose(sender, receiver, message);
@@ -87,24 +87,24 @@ final class LinkFaults {
     /** Restores all links between these nodes. */
     static void restoreAll(Collection<String> nodes) {
         FAULTS.keySet().removeIf(link -> nodes.contains(link.from) && nodes.contains(link.to));
-        ANSWERS.keySet().removeIf(nodes::contains);
+        RESPONSE_FAULTS.keySet().removeIf(nodes::contains);
     }
 
-    private static boolean carry(Object receiver, Object sender, Object... message) {
+    private static boolean interceptRequest(Object receiver, Object sender, Object... message) {
         String from = String.valueOf(sender);
         String to = String.valueOf(receiver);
         LinkFault fault = FAULTS.get(new Link(from, to));
         if (fault != null) {
-            fault.befall(from, to, message);
+            fault.inject(from, to, message);
         }
         return true;
     }
 
-    private static boolean answer(Object answering, Object unknown, Object... message) {
+    private static boolean interceptResponse(Object answering, Object unknown, Object... message) {
         String from = String.valueOf(answering);
-        LinkFault fault = ANSWERS.get(from);
+        LinkFault fault = RESPONSE_FAULTS.get(from);
         if (fault != null) {
-            fault.befall(from, "its leader", message);
+            fault.inject(from, "its leader", message);
         }
         return true;
     }

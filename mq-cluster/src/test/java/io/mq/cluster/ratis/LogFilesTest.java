@@ -80,7 +80,7 @@ class LogFilesTest {
         int position = frames.first();
         while (position < content.length) {
             found.add(position);
-            assertThat(frames.isWholeAt(position)).isTrue();
+            assertThat(frames.isValidAt(position)).isTrue();
             position = (int) frames.endOf(position);
         }
         found.add(content.length);
@@ -267,12 +267,12 @@ class LogFilesTest {
     /** A killed process leaves its writes in the page cache, and Ratis assumes that they were fsynced. */
     @Test
     void dataThatRatisAssumesDurableIsFsynced() throws IOException {
-        prepareUnforced(upTo(log.length));
+        prepareWithoutFsync(upTo(log.length));
         assertThat(disk.afterPowerCut(Survival.NOTHING, new Random(1)).content(OPEN))
                 .startsWith(log);
     }
 
-    private void prepareUnforced(byte[] content) throws IOException {
+    private void prepareWithoutFsync(byte[] content) throws IOException {
         prepare(upTo(entries.get(1)));
         try (DiskFile file = disk.open(OPEN)) {
             file.writeFully(ByteBuffer.wrap(content), 0);

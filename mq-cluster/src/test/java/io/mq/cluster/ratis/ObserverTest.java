@@ -72,7 +72,7 @@ class ObserverTest {
             maintain(replica);
             return ShardReplica.isObserver(
                             replica.node().server().getDivision(replica.node().group(SingleReplica.SHARD)))
-                    && !replica.shard().isObserverByNameOnly();
+                    && !replica.shard().isDemotionPending();
         });
     }
 
@@ -175,7 +175,7 @@ class ObserverTest {
                 .succeedsWithin(SOON);
         awaitObserver(demoted);
         assertAgreement("given the vote");
-        if (late.shard().isVoterByNameOnly()) {
+        if (late.shard().isPromotionPending()) {
             late.shard().reopen();
         }
         group.stop(leader);

@@ -64,7 +64,7 @@ class PayloadLogTest {
 
     @Test
     void createsNoFilesBeforeFirstPayload() throws IOException {
-        log.forget(10);
+        log.releaseBefore(10);
         assertThat(disk.exists(DIRECTORY)).isFalse();
         assertThat(log.read(entry(1))).isEmpty();
     }
@@ -104,7 +104,7 @@ class PayloadLogTest {
             kept[1] = index;
             if (index % 13 == 0 || index % 14 == 0) {
                 kept[0] = index - 2;
-                log.forget(kept[0]);
+                log.releaseBefore(kept[0]);
             }
         }
         assertThat(cuts[0]).isGreaterThan(300);
@@ -149,7 +149,7 @@ class PayloadLogTest {
     @Test
     void purgedFilesAreRecycledAndStaleRecordsIgnored() throws IOException {
         append(1, 7);
-        log.forget(6);
+        log.releaseBefore(6);
         assertThat(log.read(entry(3))).isEmpty();
         assertHas(log, 4, 7);
 
@@ -163,9 +163,9 @@ class PayloadLogTest {
     @Test
     void unusedSpareFilesAreDeletedAtNextPurge() throws IOException {
         append(1, 7);
-        log.forget(8);
+        log.releaseBefore(8);
         assertThat(log.bytes()).isZero();
-        log.forget(8);
+        log.releaseBefore(8);
         assertThat(disk.files()).isEmpty();
         append(8, 8);
         assertHas(open(disk), 8, 8);
@@ -181,7 +181,7 @@ class PayloadLogTest {
         Path earlier = disk.files().get(0);
         log = open(disk);
         append(2, 2);
-        log.forget(2);
+        log.releaseBefore(2);
         assertThat(disk.files()).hasSize(1).doesNotContain(earlier);
         assertHas(log, 2, 2);
     }

@@ -54,7 +54,7 @@ class RaftJournalContractTest extends JournalContract {
 
     @Override
     protected void breakDurability() {
-        gate.breakDown();
+        gate.failAll();
     }
 
     @Override

@@ -118,11 +118,11 @@ final class ReplicaFaultSchedule {
                 awaitProgress();
                 int count = 1 + random.nextInt(STEPS_MAX);
                 for (int i = 0; i < count; i++) {
-                    pass(random.nextInt(STEP_MILLIS_MAX));
-                    take(Step.values()[random.nextInt(Step.values().length)]);
+                    sleepMillis(random.nextInt(STEP_MILLIS_MAX));
+                    runStep(Step.values()[random.nextInt(Step.values().length)]);
                 }
-                pass(random.nextInt(STEP_MILLIS_MAX));
-                makeWell();
+                sleepMillis(random.nextInt(STEP_MILLIS_MAX));
+                repairAll();
             }
         } finally {
             for (CommandProducer producer : producers) {
@@ -134,19 +134,19 @@ final class ReplicaFaultSchedule {
         verify();
     }
 
-    private static void pass(long millis) throws InterruptedException {
+    private static void sleepMillis(long millis) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(millis);
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not on the class path.
-    private void note(String what, Object... which) {
+    private void logStep(String what, Object... which) {
         steps.add("%5d ms  %s"
                 .formatted(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), what.formatted(which)));
     }
 
     // --- steps ---
 
-    private void take(Step step) throws IOException {
+    private void runStep(Step step) throws IOException {
         // Draw these random values even if the step does not use them, so that later steps depend only on the seed.
         String one = ids.get(random.nextInt(ids.size()));
         String other = ids.get((ids.indexOf(one) + 1 + random.nextInt(ids.size() - 1)) % ids.size());
@@ -154,42 +154,42 @@ final class ReplicaFaultSchedule {
         Random own = new Random(random.nextLong());
         switch (step) {
             case CUT -> {
-                note("cut %s -> %s", one, other);
+                logStep("cut %s -> %s", one, other);
                 LinkFaults.cut(one, other);
             }
             case CUT_BOTH_WAYS -> {
-                note("cut %s <-> %s", one, other);
+                logStep("cut %s <-> %s", one, other);
                 LinkFaults.cut(one, other);
                 LinkFaults.cut(other, one);
             }
             case ISOLATE -> isolate(one);
             case ISOLATE_LEADER -> isolate(leaderOr(one));
             case ROUGHEN -> {
-                note("roughen %s -> %s, %d ms", one, other, delayMillisMax);
+                logStep("roughen %s -> %s, %d ms", one, other, delayMillisMax);
                 LinkFaults.degrade(one, other, delayMillisMax, own);
             }
             case ROUGHEN_ANSWERS -> {
-                note("roughen answers of %s, %d ms", one, delayMillisMax);
+                logStep("roughen answers of %s, %d ms", one, delayMillisMax);
                 LinkFaults.degradeResponses(one, delayMillisMax, own);
             }
             case FAIL_SENDING -> {
-                note("fail sending %s -> %s", one, other);
+                logStep("fail sending %s -> %s", one, other);
                 SendFailures.failNext(one, other);
             }
             case RESTORE_LINKS, MEND_AGAIN -> {
-                note("repair all links");
+                logStep("repair all links");
                 group.restoreLinks();
             }
             case HANG -> hang(one);
             case HANG_LEADER -> hang(leaderOr(one));
             case GO_ON -> {
-                note("all forces go on");
+                logStep("all forces go on");
                 group.running().forEach(each -> each.gate().open());
             }
             case FAIL_FORCES -> {
                 for (Replica each : running(one)) {
-                    note("fail forces of %s", one);
-                    each.gate().breakDown();
+                    logStep("fail forces of %s", one);
+                    each.gate().failAll();
                 }
             }
             case STOP -> stop(one);
@@ -219,7 +219,7 @@ final class ReplicaFaultSchedule {
     }
 
     private void isolate(String id) {
-        note("isolate %s", id);
+        logStep("isolate %s", id);
         for (String other : ids) {
             if (!other.equals(id)) {
                 LinkFaults.cut(id, other);
@@ -232,9 +232,9 @@ final class ReplicaFaultSchedule {
         for (Replica each : running(from)) {
             try {
                 var unused = each.membership().transfer(to);
-                note("hand over from %s to %s", from, to);
+                logStep("hand over from %s to %s", from, to);
             } catch (IOException e) {
-                note("%s is ending and hands over nothing", from);
+                logStep("%s is ending and hands over nothing", from);
             }
         }
     }
@@ -243,9 +243,9 @@ final class ReplicaFaultSchedule {
         for (Replica each : running(next)) {
             try {
                 each.membership().startElection(leader);
-                note("depose %s by %s", leader, next);
+                logStep("depose %s by %s", leader, next);
             } catch (IOException e) {
-                note("%s is ending or appending, and does not stand for election", next);
+                logStep("%s is ending or appending, and does not stand for election", next);
             }
         }
     }
@@ -254,7 +254,7 @@ final class ReplicaFaultSchedule {
     private void delayAppends(List<Replica> replicas, Random own) throws IOException {
         for (Replica each : replicas) {
             int millis = own.nextInt(APPEND_DELAY_MILLIS_MAX);
-            note("delay appends of %s, %d ms", each.id(), millis);
+            logStep("delay appends of %s, %d ms", each.id(), millis);
             LateAppends.holdUntil(
                     each, new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS));
         }
@@ -262,9 +262,9 @@ final class ReplicaFaultSchedule {
 
     private void submitLarge(String id) {
         for (Replica each : running(id)) {
-            note("submit a large entry to %s", id);
+            logStep("submit a large entry to %s", id);
             String text = "large:" + steps.size() + " ".repeat(ReplicaGroup.LARGE_ENTRY_BYTES);
-            String remembered = RecordingStateMachine.remembered(text);
+            String remembered = RecordingStateMachine.abbreviate(text);
             // The ledger checks the order of each producer's commands. Large commands have no defined order, so record
             // each under its own producer name.
             var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
@@ -273,14 +273,14 @@ final class ReplicaFaultSchedule {
 
     private void hang(String id) {
         for (Replica each : running(id)) {
-            note("hang forces of %s", id);
+            logStep("hang forces of %s", id);
             each.gate().shut();
         }
     }
 
     private void stop(String id) {
         for (Replica each : running(id)) {
-            note("stop %s", id);
+            logStep("stop %s", id);
             terms.put(id, each.termOnDisk());
             each.gate().open();
             group.stop(each);
@@ -288,17 +288,17 @@ final class ReplicaFaultSchedule {
     }
 
     private void losePower(Collection<Replica> replicas, Random own) throws IOException {
-        List<Replica> well =
+        List<Replica> healthy =
                 replicas.stream().filter(each -> each.journal().isHealthy()).toList();
-        note("power cut of %s", well.stream().map(Replica::id).toList());
-        well.forEach(each -> terms.put(each.id(), each.termOnDisk()));
-        for (Map.Entry<String, PowerCut> cut : group.losePower(well).entrySet()) {
+        logStep("power cut of %s", healthy.stream().map(Replica::id).toList());
+        healthy.forEach(each -> terms.put(each.id(), each.termOnDisk()));
+        for (Map.Entry<String, PowerCut> cut : group.losePower(healthy).entrySet()) {
             int torn = cut.getValue().restoreTorn(own);
-            note("  %s has torn %d bytes", cut.getKey(), torn);
+            logStep("  %s has torn %d bytes", cut.getKey(), torn);
         }
         // Restore the links that losePower() cut to keep the stopping replicas from reaching the others. This also
         // restores any of their links that earlier steps had cut.
-        well.forEach(each -> ids.forEach(other -> {
+        healthy.forEach(each -> ids.forEach(other -> {
             LinkFaults.restore(each.id(), other);
             LinkFaults.restore(other, each.id());
         }));
@@ -318,18 +318,18 @@ final class ReplicaFaultSchedule {
         stop(id);
         Replica started = group.start(id, LogPosition.START);
         long term = started.info().getCurrentTerm();
-        note("start %s in term %d", id, term);
+        logStep("start %s in term %d", id, term);
         stateMachines.add(started.machine());
         assertThat(term).as("term of %s after its restart", id).isGreaterThanOrEqualTo(terms.get(id));
     }
 
     // --- recovery and verification ---
 
-    private void makeWell() throws IOException {
-        note("all is well");
+    private void repairAll() throws IOException {
+        logStep("all is well");
         group.restoreLinks();
         group.running().forEach(each -> each.gate().open());
-        startWhatHasFailed();
+        restartFailedReplicas();
     }
 
     /**
@@ -338,8 +338,8 @@ final class ReplicaFaultSchedule {
      */
     private void awaitProgress() {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).until(() -> {
-            startWhatHasFailed();
-            reopenWhereDue();
+            restartFailedReplicas();
+            reopenLogsIfNeeded();
             // Do not block until there is a leader. The election may need a replica that has just failed, which only
             // the next poll restarts.
             Optional<Replica> leader = ReplicaGroup.leaderNow(group.running());
@@ -351,10 +351,10 @@ final class ReplicaFaultSchedule {
                             .completeOnTimeout(false, PROGRESS_MAX.toMillis(), TimeUnit.MILLISECONDS)
                             .get();
         });
-        note("a command is acknowledged");
+        logStep("a command is acknowledged");
     }
 
-    private void startWhatHasFailed() throws IOException {
+    private void restartFailedReplicas() throws IOException {
         for (String id : ids) {
             if (running(id).stream().noneMatch(each -> each.journal().isHealthy())) {
                 start(id);
@@ -363,11 +363,11 @@ final class ReplicaFaultSchedule {
     }
 
     /** Simulates the node's periodic replica maintenance. */
-    private void reopenWhereDue() throws IOException {
+    private void reopenLogsIfNeeded() throws IOException {
         for (Replica each : group.running()) {
             Optional<String> why = each.shard().whyToReopen();
             if (why.isPresent()) {
-                note("open the log of %s again: %s", each.id(), why.get());
+                logStep("open the log of %s again: %s", each.id(), why.get());
                 each.shard().reopen();
             }
         }
@@ -377,8 +377,8 @@ final class ReplicaFaultSchedule {
         await().atMost(RECOVERY_MAX).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
             // Keep restarting failed replicas, because an injected fsync error takes effect only at a replica's next
             // write.
-            startWhatHasFailed();
-            reopenWhereDue();
+            restartFailedReplicas();
+            reopenLogsIfNeeded();
             assertThat(group.running().stream()
                             .map(each -> each.machine().applied().size())
                             .toList())
@@ -386,7 +386,7 @@ final class ReplicaFaultSchedule {
                     .hasSize(ids.size())
                     .containsOnly(group.leader().machine().applied().size());
         });
-        note("all have it");
+        logStep("all have it");
     }
 
     private void verify() {

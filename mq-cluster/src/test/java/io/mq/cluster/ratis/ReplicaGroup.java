@@ -90,7 +90,7 @@ final class ReplicaGroup implements Closeable {
          * Returns whether no fsync is running, because all entries are either fsynced or blocked by the fsync gate. The
          * gate must be shut.
          */
-        boolean isForcingNothing() throws IOException {
+        boolean isFsyncIdle() throws IOException {
             RaftLog log = division().getRaftLog();
             try {
                 TermIndex last = log.getLastEntryTermIndex();
@@ -265,7 +265,7 @@ final class ReplicaGroup implements Closeable {
 
     /** Adds a replica that has no log yet. It becomes an observer if the group already has {@code votersMax} voters. */
     void join(Replica replica, int votersMax) throws IOException {
-        replica.shard().await();
+        replica.shard().createEmpty();
         // Retry, because on a slow machine the leader may be deposed before it has added the replica.
         await().atMost(SOON).ignoreExceptions().until(() -> {
             leader().membership()
@@ -389,12 +389,12 @@ final class ReplicaGroup implements Closeable {
             await().during(Duration.ofMillis(30))
                     .atMost(SOON)
                     .pollInterval(Duration.ofMillis(5))
-                    .until(replica::isForcingNothing);
+                    .until(replica::isFsyncIdle);
             cuts.put(replica.id(), PowerCut.of(directory.resolve(replica.id())));
         }
         for (Replica replica : replicas) {
             // Pending fsyncs must fail, so that their entries are never acknowledged.
-            replica.gate().breakDown();
+            replica.gate().failAll();
             replica.gate().open();
             running.remove(replica.id());
         }
@@ -421,7 +421,7 @@ final class ReplicaGroup implements Closeable {
 
     static Optional<Replica> leaderNow(Collection<Replica> candidates) {
         return candidates.stream()
-                .filter(each -> each.shard().isHere() && each.info().isLeaderReady())
+                .filter(each -> each.shard().exists() && each.info().isLeaderReady())
                 .findFirst();
     }
 

@@ -368,7 +368,7 @@ class ReplicaGroupTest {
         submit(failing, "before");
         // Wait for Ratis's internal entries, so that the failure hits the test's command and not one of those entries.
         failing.awaitQuiet();
-        failing.gate().breakDown();
+        failing.gate().failAll();
         assertThat(refusal(failing.journal().submit(command("doubtful"))).reason())
                 .isEqualTo(Reason.OUTCOME_UNKNOWN);
         await().atMost(SOON).until(() -> !failing.journal().isHealthy());

@@ -80,7 +80,7 @@ class ReplicaSafetyTest {
         assertThat(replica.journal().submit(command(text))).succeedsWithin(SOON);
     }
 
-    private static void assertDoubtful(CompletableFuture<?> future) {
+    private static void assertOutcomeUnknown(CompletableFuture<?> future) {
         assertThat(future.handle((answer, failure) -> true)).succeedsWithin(SOON);
         BrokerException answer = (BrokerException)
                 catchThrowableOfType(CompletionException.class, future::join).getCause();
@@ -137,7 +137,7 @@ class ReplicaSafetyTest {
         await().atMost(SOON).until(() -> end(cutOff) > end);
         Replica next = group.leaderOf(group.othersThan(cutOff));
         group.stop(cutOff);
-        assertDoubtful(doubtful);
+        assertOutcomeUnknown(doubtful);
         Replica again = group.start(cutOff.id());
         assertThat(end(again)).isGreaterThan(end);
         await().during(A_WHILE)
@@ -230,7 +230,7 @@ class ReplicaSafetyTest {
         submit(second, "after");
         group.restoreLinks();
         group.awaitAgreement("after");
-        doubtful.forEach(ReplicaSafetyTest::assertDoubtful);
+        doubtful.forEach(ReplicaSafetyTest::assertOutcomeUnknown);
         assertThat(group.running())
                 .allSatisfy(each -> assertThat(each.machine().applied()).containsExactly("before", "after"));
     }

@@ -1,7 +1,7 @@
 package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
-import static io.mq.core.journal.RecordingStateMachine.remembered;
+import static io.mq.core.journal.RecordingStateMachine.abbreviate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +71,7 @@ class SeparatePayloadsTest {
     private void submit(Replica replica, int count) {
         for (int i = 0; i < count; i++) {
             String text = submitted.size() + "x".repeat(TEXT_BYTES);
-            submitted.add(remembered(text));
+            submitted.add(abbreviate(text));
             assertThat(replica.journal().submit(command(text))).succeedsWithin(SOON);
         }
     }

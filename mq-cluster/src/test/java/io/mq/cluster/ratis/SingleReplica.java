@@ -67,7 +67,7 @@ final class SingleReplica {
                 Thread::new);
         opened.start(CLUSTER);
         ShardReplica shard = new ShardReplica(opened, SHARD);
-        if (!shard.isHere()) {
+        if (!shard.exists()) {
             shard.form();
         }
         node = opened;
@@ -114,7 +114,7 @@ final class SingleReplica {
         }
         if (node.server().getLifeCycleState() == LifeCycle.State.RUNNING
                 && division().getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
-            applyForced(machine);
+            applyFsynced(machine);
         } else {
             node.close();
             new SingleReplica(directory, new FsyncGate(), config).open(machine).close();
@@ -125,7 +125,7 @@ final class SingleReplica {
     }
 
     /** Applies the part of the log that is on disk. */
-    private void applyForced(RecordingStateMachine machine) throws IOException {
+    private void applyFsynced(RecordingStateMachine machine) throws IOException {
         org.apache.ratis.server.raftlog.RaftLog log = division().getRaftLog();
         long end = log.getFlushIndex();
         RaftLog.Replica[] replica = new RaftLog.Replica[1];

@@ -44,7 +44,7 @@ class SnapshotInstallationTest {
     private LogPosition checkpoint;
 
     @BeforeEach
-    void bringAFollowerBackThatLacksWhatTheLeaderHasForgotten() throws IOException {
+    void restartFollowerThatNeedsSnapshot() throws IOException {
         group = ReplicaGroup.start(directory);
         Replica leader = group.leader();
         Replica away = group.othersThan(leader).get(0);

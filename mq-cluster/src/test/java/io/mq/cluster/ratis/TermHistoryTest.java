@@ -30,9 +30,9 @@ class TermHistoryTest {
 
     @Test
     void termIsLookedUpFromNearestRecordedIndexAtOrBelow() throws IOException {
-        terms.note(1, 10);
-        terms.note(1, 11);
-        terms.note(3, 15);
+        terms.recordTerm(1, 10);
+        terms.recordTerm(1, 11);
+        terms.recordTerm(3, 15);
         assertThat(terms.termOf(10)).hasValue(1);
         assertThat(terms.termOf(14)).hasValue(1);
         assertThat(terms.termOf(15)).hasValue(3);
@@ -42,18 +42,18 @@ class TermHistoryTest {
     @Test
     void termIsUnknownBeforeFirstRecordedIndex() throws IOException {
         assertThat(terms.termOf(5)).isEmpty();
-        terms.note(2, 6);
+        terms.recordTerm(2, 6);
         assertThat(terms.termOf(5)).isEmpty();
     }
 
     @Test
     void historySurvivesRestartAndReplay() throws IOException {
-        terms.note(1, 10);
-        terms.note(3, 15);
+        terms.recordTerm(1, 10);
+        terms.recordTerm(3, 15);
         terms = open();
-        terms.note(1, 12);
-        terms.note(3, 16);
-        terms.note(4, 20);
+        terms.recordTerm(1, 12);
+        terms.recordTerm(3, 16);
+        terms.recordTerm(4, 20);
         assertThat(terms.termOf(14)).hasValue(1);
         assertThat(terms.termOf(19)).hasValue(3);
         assertThat(open().termOf(20)).hasValue(4);
@@ -67,7 +67,7 @@ class TermHistoryTest {
         disk.createDirectories(file.getParent());
         TermHistory many = TermHistory.open(disk, file);
         for (int term = 1; term <= 1_001; term++) {
-            many.note(term, term);
+            many.recordTerm(term, term);
         }
         assertThat(TermHistory.open(disk, file).termOf(1)).isEmpty();
         assertThat(TermHistory.open(disk, file).termOf(2)).hasValue(2);

@@ -43,25 +43,25 @@ class AppendSequencerTest {
     private static final RaftPeerId SELF = RaftPeerId.valueOf("n1.1");
     private static final RaftGroupId GROUP = RaftGroupId.randomId();
     private static final Duration SOON = Duration.ofSeconds(10);
-    private static final int TAKING_MILLIS = 20;
+    private static final int CALL_MILLIS = 20;
 
     /** The pending responses to the requests that reached Ratis, in order. */
     private final List<CompletableFuture<AppendEntriesReplyProto>> passed = new CopyOnWriteArrayList<>();
 
-    private volatile AppendEntriesRequestProto lastTaken;
+    private volatile AppendEntriesRequestProto lastRequest;
 
     /** If not null, Ratis rejects requests immediately with this exception. */
     private volatile IOException refusal;
 
     /** The number of concurrent calls into Ratis, recorded at each call. */
-    private final List<Integer> taking = new CopyOnWriteArrayList<>();
+    private final List<Integer> concurrentCallCounts = new CopyOnWriteArrayList<>();
 
-    private final AtomicInteger takingNow = new AtomicInteger();
+    private final AtomicInteger activeCalls = new AtomicInteger();
 
     /** The append failures that were reported to the replica. */
-    private final List<Throwable> ends = new CopyOnWriteArrayList<>();
+    private final List<Throwable> reportedFailures = new CopyOnWriteArrayList<>();
 
-    private final AppendSequencer appends = new AppendSequencer(ends::add);
+    private final AppendSequencer appends = new AppendSequencer(reportedFailures::add);
 
     private final Object stateMachine = Proxy.newProxyInstance(
             getClass().getClassLoader(),
@@ -108,7 +108,7 @@ class AppendSequencerTest {
                     yield properties;
                 }
                 case "getDivision" -> replica;
-                case "appendEntriesAsync" -> take((AppendEntriesRequestProto) arguments[0]);
+                case "appendEntriesAsync" -> mockAppend((AppendEntriesRequestProto) arguments[0]);
                 case "installSnapshot" ->
                     InstallSnapshotReplyProto.newBuilder()
                             .setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED)
@@ -116,12 +116,12 @@ class AppendSequencerTest {
                 default -> null;
             }));
 
-    private CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)
+    private CompletableFuture<AppendEntriesReplyProto> mockAppend(AppendEntriesRequestProto request)
             throws InterruptedException {
-        lastTaken = request;
-        taking.add(takingNow.incrementAndGet());
-        TimeUnit.MILLISECONDS.sleep(TAKING_MILLIS);
-        takingNow.decrementAndGet();
+        lastRequest = request;
+        concurrentCallCounts.add(activeCalls.incrementAndGet());
+        TimeUnit.MILLISECONDS.sleep(CALL_MILLIS);
+        activeCalls.decrementAndGet();
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal);
         }
@@ -183,7 +183,7 @@ class AppendSequencerTest {
     void firstAppendOfALogCommitsNothingBeyondItsEntries() throws IOException {
         assertThat(server.appendEntriesAsync(request(0, 2).setLeaderCommit(9).build()))
                 .isNotDone();
-        assertThat(lastTaken.getLeaderCommit()).isEqualTo(2);
+        assertThat(lastRequest.getLeaderCommit()).isEqualTo(2);
     }
 
     @Test
@@ -214,7 +214,7 @@ class AppendSequencerTest {
         assertThat(passed).hasSize(2);
         passed.get(1).complete(AppendEntriesReplyProto.getDefaultInstance());
         assertThat(next).isCompleted();
-        assertThat(ends).singleElement().asString().contains("a snapshot was installed");
+        assertThat(reportedFailures).singleElement().asString().contains("a snapshot was installed");
     }
 
     /** The old and the new leader can send appends concurrently. */
@@ -225,7 +225,7 @@ class AppendSequencerTest {
                         () -> appendUnchecked(sender * 10), command -> new Thread(command).start()))
                 .toList();
         senders.forEach(sender -> assertThat(sender).succeedsWithin(SOON));
-        assertThat(taking).containsExactly(1, 1, 1, 1);
+        assertThat(concurrentCallCounts).containsExactly(1, 1, 1, 1);
     }
 
     private void appendUnchecked(int index) {
@@ -239,11 +239,11 @@ class AppendSequencerTest {
     @Test
     void failedAppendIsReportedToTheReplica() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> failed = append(1, 2);
-        assertThat(ends).isEmpty();
+        assertThat(reportedFailures).isEmpty();
         IOException why = new IOException("there is a gap");
         passed.get(0).completeExceptionally(new CompletionException(why));
         assertThat(failed).isCompletedExceptionally();
-        assertThat(ends).containsExactly(why);
+        assertThat(reportedFailures).containsExactly(why);
     }
 
     /** An immediate rejection means a stale leader or a log that is not open yet, so the next append may succeed. */
@@ -253,7 +253,7 @@ class AppendSequencerTest {
         assertThat(append(1, 2)).isCompletedExceptionally();
         refusal = null;
         assertThat(append(1, 2)).isNotDone();
-        assertThat(ends).isEmpty();
+        assertThat(reportedFailures).isEmpty();
     }
 
     @Test

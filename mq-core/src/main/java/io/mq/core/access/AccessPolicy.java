@@ -133,23 +133,23 @@ public final class AccessPolicy {
 
     /** Returns a snapshot of the caller's current permissions. */
     public Permissions permissionsOf(Caller caller) {
-        List<AccessRule> theirs = new ArrayList<>();
+        List<AccessRule> callerRules = new ArrayList<>();
         for (String name : caller.roles()) {
             Subject role = Subject.role(name);
             Role.find(name)
                     .ifPresent(known -> known.permissions()
-                            .forEach(permission -> theirs.add(new AccessRule(true, role, permission))));
+                            .forEach(permission -> callerRules.add(new AccessRule(true, role, permission))));
         }
         Stream.concat(
                         Stream.of(Subject.user(caller.name())),
                         caller.roles().stream().map(Subject::role))
                 .flatMap(subject -> rulesOf(subject).stream())
-                .forEach(rule -> theirs.add(new AccessRule(
+                .forEach(rule -> callerRules.add(new AccessRule(
                         rule.allows(), rule.subject(), rule.permission().forUser(caller.name()))));
         List<Permission> limits = caller.limits().stream()
                 .map(limit -> limit.forUser(caller.name()))
                 .toList();
-        return new Permissions(theirs, limits);
+        return new Permissions(callerRules, limits);
     }
 
     private Set<AccessRule> rulesOf(Subject subject) {
@@ -215,16 +215,16 @@ public final class AccessPolicy {
      * @return the keys of all removed entries
      */
     public List<AccessEntry.Key> remove(AccessEntry.Key key) {
-        List<AccessEntry.Key> gone = new ArrayList<>();
+        List<AccessEntry.Key> removed = new ArrayList<>();
         if (contains(key)) {
-            gone.add(key);
+            removed.add(key);
             if (key.type() == AccessEntry.Type.USER) {
-                gone.addAll(belongingTo(key.name()));
+                removed.addAll(belongingTo(key.name()));
             }
-            gone.forEach(this::forget);
+            removed.forEach(this::forget);
             changed();
         }
-        return gone;
+        return removed;
     }
 
     private List<AccessEntry.Key> belongingTo(String user) {

@@ -64,7 +64,7 @@ public record AccessToken(
             Optional<Instant> end,
             List<Permission> limits) {
         String hash = hash(secret);
-        if (shown(limits).length() > AccessEntry.TEXT_CHARS_MAX) {
+        if (format(limits).length() > AccessEntry.TEXT_CHARS_MAX) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
                     "limits: %d are too many for a token; use prefixes instead".formatted(limits.size()),
@@ -82,7 +82,7 @@ public record AccessToken(
         }
     }
 
-    public boolean hasEnded(Instant now) {
+    public boolean hasExpired(Instant now) {
         return end.isPresent() && !now.isBefore(end.get());
     }
 
@@ -93,11 +93,11 @@ public record AccessToken(
         fields.put(LABEL, label);
         fields.put(CREATED_AT, Long.toString(createdAt.toEpochMilli()));
         end.ifPresent(time -> fields.put(END, Long.toString(time.toEpochMilli())));
-        fields.put(LIMITS, shown(limits));
+        fields.put(LIMITS, format(limits));
         return AccessEntry.of(AccessEntry.Type.TOKEN, id, fields);
     }
 
-    private static String shown(List<Permission> limits) {
+    private static String format(List<Permission> limits) {
         return limits.stream().map(Permission::toString).collect(Collectors.joining("\n"));
     }
 

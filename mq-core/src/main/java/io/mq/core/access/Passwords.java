@@ -20,18 +20,18 @@ public final class Passwords {
     private static final Version VERSION = Version.VERSION_2B;
 
     /** A dummy hash that is checked for unknown users, so that response times do not reveal which users exist. */
-    private static final String NOBODY = hash(new char[] {'\uFFFF'});
+    private static final String DUMMY_HASH = hash(new char[] {'\uFFFF'});
 
     private Passwords() {}
 
     public static String hash(char[] password) {
         // bcrypt reads only 72 bytes, so longer passwords are hashed with SHA-512 first.
-        return BCrypt.with(VERSION, LongPasswordStrategies.hashSha512(VERSION)).hashToString(COST, composed(password));
+        return BCrypt.with(VERSION, LongPasswordStrategies.hashSha512(VERSION)).hashToString(COST, normalized(password));
     }
 
     public static boolean matches(char[] password, String hash) {
         return BCrypt.verifyer(VERSION, LongPasswordStrategies.hashSha512(VERSION))
-                .verify(composed(password), hash.toCharArray())
+                .verify(normalized(password), hash.toCharArray())
                 .verified;
     }
 
@@ -39,12 +39,12 @@ public final class Passwords {
      * Checks the password against a dummy hash, so that rejecting an unknown user takes as long as {@link #matches}
      * takes for an existing user.
      */
-    public static void matchNobody(char[] password) {
-        boolean unused = matches(password, NOBODY);
+    public static void checkDummyHash(char[] password) {
+        boolean unused = matches(password, DUMMY_HASH);
     }
 
     /** Normalizes to Unicode NFC, because keyboards encode the same accented letter in different ways. */
-    private static char[] composed(char[] password) {
+    private static char[] normalized(char[] password) {
         return Normalizer.normalize(new String(password), Normalizer.Form.NFC).toCharArray();
     }
 }

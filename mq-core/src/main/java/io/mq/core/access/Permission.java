@@ -94,7 +94,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
 
     private static BrokerException unknown(String operation, Resource.Kind kind) {
         return invalid(
-                "operations", operation, "%s operations: all, or any of %s".formatted(kind, shown(kind.operations())));
+                "operations", operation, "%s operations: all, or any of %s".formatted(kind, format(kind.operations())));
     }
 
     private static <T extends Enum<T>> Optional<T> find(Collection<T> values, String name) {
@@ -128,7 +128,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
      *
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the pattern is a prefix or contains {@link #USER}
      */
-    public Resource theOne() {
+    public Resource singleResource() {
         if (isPrefix || pattern.contains(USER)) {
             throw invalid("resource", resource(), "the name of a single resource");
         }
@@ -142,11 +142,11 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
 
     @Override
     public String toString() {
-        String names = operations.equals(kind.operations()) ? ALL : shown(operations);
+        String names = operations.equals(kind.operations()) ? ALL : format(operations);
         return names + " " + resource();
     }
 
-    private static String shown(Set<Operation> operations) {
+    private static String format(Set<Operation> operations) {
         return operations.stream().sorted().map(Operation::toString).collect(Collectors.joining(","));
     }
 }

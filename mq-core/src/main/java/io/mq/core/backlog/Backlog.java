@@ -65,13 +65,13 @@ public final class Backlog {
     private long next;
 
     /**
-     * The {@code log} and {@code start} arguments of the last call to {@link #needing}. If the next call has the same
-     * arguments, it resumes scanning at offset {@link #lastNeeding} instead of starting over. Both fields are only a
+     * The {@code log} and {@code start} arguments of the last call to {@link #recordsToCopy}. If the next call has the same
+     * arguments, it resumes scanning at offset {@link #resumeScanOffset} instead of starting over. Both fields are only a
      * local cache, and are not replicated.
      */
     private Place lastLimit;
 
-    private long lastNeeding;
+    private long resumeScanOffset;
 
     /**
      * A summary of the backlog, used to plan the next lease command.
@@ -98,7 +98,7 @@ public final class Backlog {
 
     public static Backlog beginning(QueueId id, long offset) {
         Backlog backlog = new Backlog(id, new Slots());
-        backlog.passTo(offset, DeliveryState.SKIPPED);
+        backlog.advanceTo(offset, DeliveryState.SKIPPED);
         return backlog;
     }
 
@@ -110,7 +110,7 @@ public final class Backlog {
 
     public synchronized List<List<Granted>> lease(LeaseCommand command) {
         admit(command.admission());
-        transitions.passTime(command.now(), command.retries());
+        transitions.advanceTime(command.now(), command.retries());
         return command.demands().stream()
                 .map(demand -> transitions.grant(demand, command))
                 .toList();
@@ -124,7 +124,7 @@ public final class Backlog {
         }
         for (Arrival arrival : admission.arrivals()) {
             if (arrival.offset() >= next) {
-                passTo(arrival.offset(), DeliveryState.FILTERED);
+                advanceTo(arrival.offset(), DeliveryState.FILTERED);
                 Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
                 MessageAttributes attributes = arrival.ttlMillis() == 0
                         ? MessageAttributes.NONE
@@ -132,10 +132,10 @@ public final class Backlog {
                 order.add(slot, attributes);
             }
         }
-        passTo(admission.to(), DeliveryState.FILTERED);
+        advanceTo(admission.to(), DeliveryState.FILTERED);
     }
 
-    private void passTo(long offset, DeliveryState why) {
+    private void advanceTo(long offset, DeliveryState why) {
         history.add(next, offset, why);
         next = Math.max(next, offset);
     }
@@ -151,11 +151,11 @@ public final class Backlog {
      * resets the circuit breaker, because the operator has presumably fixed the cause of the failures.
      */
     public synchronized int redrive(RedriveCommand command) {
-        job.steer(command);
+        job.applyCommand(command);
         if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) {
-            circuitBreaker.release();
+            circuitBreaker.reset();
         }
-        job.take(command.now()).forEach(transitions::revive);
+        job.take(command.now()).forEach(transitions::requeue);
         return (int) job.progress().remaining();
     }
 
@@ -198,17 +198,17 @@ public final class Backlog {
             }
             Slot slot = slots.find(source.offset());
             if (isOriginal(slot, source)) {
-                slots.note(slot, slot.attributes().originalAt(copy));
+                slots.setAttributes(slot, slot.attributes().originalAt(copy));
                 continue;
             }
             slot.bytes = source.bytes();
             switch (command.purpose()) {
                 case DEAD_LETTER -> {
                     slots.change(slot, Status.DEAD_LETTERED, slot.time);
-                    slots.note(slot, slot.attributes().deadLettered(copy));
+                    slots.setAttributes(slot, slot.attributes().deadLettered(copy));
                 }
-                case EDIT -> slots.note(slot, slot.attributes().edited(source.content(), copy));
-                case KEEP -> slots.note(slot, slot.attributes().contentAt(copy));
+                case EDIT -> slots.setAttributes(slot, slot.attributes().edited(source.content(), copy));
+                case KEEP -> slots.setAttributes(slot, slot.attributes().contentAt(copy));
             }
         }
     }
@@ -222,9 +222,9 @@ public final class Backlog {
                 .filter(slot -> slot.offset >= offset || !slot.status.isDead())
                 .toList()
                 .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
-        passTo(offset, DeliveryState.SKIPPED);
+        advanceTo(offset, DeliveryState.SKIPPED);
         history.forgetFrom(offset);
-        circuitBreaker.release();
+        circuitBreaker.reset();
         next = offset;
     }
 
@@ -245,19 +245,19 @@ public final class Backlog {
      * Returns up to {@code max} records that must be copied before the log can be truncated to {@code start}. The
      * {@link Item#content} of each item is the location of the record to copy.
      */
-    public synchronized List<Item> needing(PartitionId log, long start, int max) {
+    public synchronized List<Item> recordsToCopy(PartitionId log, long start, int max) {
         Place limit = new Place(log, start);
-        long from = limit.equals(lastLimit) ? lastNeeding : 0;
-        List<Item> items = needing(log, start, max, from);
-        items = items.isEmpty() && from > 0 ? needing(log, start, max, 0) : items;
+        long from = limit.equals(lastLimit) ? resumeScanOffset : 0;
+        List<Item> items = recordsToCopy(log, start, max, from);
+        items = items.isEmpty() && from > 0 ? recordsToCopy(log, start, max, 0) : items;
         lastLimit = limit;
-        lastNeeding = items.isEmpty() ? 0 : items.get(0).offset();
+        resumeScanOffset = items.isEmpty() ? 0 : items.get(0).offset();
         return items;
     }
 
-    private List<Item> needing(PartitionId log, long start, int max, long fromOffset) {
+    private List<Item> recordsToCopy(PartitionId log, long start, int max, long fromOffset) {
         return needed(log, start, fromOffset)
-                .filter(need -> !goesWith(need.slot, log, start))
+                .filter(need -> !isDroppedByTruncation(need.slot, log, start))
                 .limit(max)
                 .map(need -> itemOf(need.slot, need.place))
                 .toList();
@@ -282,7 +282,7 @@ public final class Backlog {
      * Returns whether the message leaves the backlog when {@code log} is truncated to {@code start}. A dead-lettered
      * message leaves when its dead letter is deleted, even if an edited copy still exists.
      */
-    private boolean goesWith(Slot slot, PartitionId log, long start) {
+    private boolean isDroppedByTruncation(Slot slot, PartitionId log, long start) {
         return slot.status == Status.DEAD_LETTERED
                 ? slot.attributes().deadLetter().orElseThrow().isBefore(log, start)
                 : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
@@ -309,12 +309,12 @@ public final class Backlog {
      */
     public synchronized void truncated(PartitionId log, long start) {
         slots.all()
-                .filter(slot -> goesWith(slot, log, start))
+                .filter(slot -> isDroppedByTruncation(slot, log, start))
                 .toList()
                 .forEach(slot ->
                         transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED));
         if (log.equals(id.partition())) {
-            passTo(start, DeliveryState.REMOVED);
+            advanceTo(start, DeliveryState.REMOVED);
         }
     }
 
@@ -330,7 +330,7 @@ public final class Backlog {
                         .deadLetter()
                         .filter(deadLetter -> deadLetter.log().equals(log))
                         .isPresent())
-                .forEach(slot -> slots.note(slot, slot.attributes().withoutDeadLetters(log)));
+                .forEach(slot -> slots.setAttributes(slot, slot.attributes().withoutDeadLetters(log)));
     }
 
     // --- views ---
@@ -420,8 +420,8 @@ public final class Backlog {
      * Returns the final state of a message that has left the queue, or empty if the history no longer covers it. The
      * offset must be below {@link #next} and have no slot.
      */
-    public synchronized Optional<DeliveryState> endOf(long offset) {
-        return history.endOf(offset);
+    public synchronized Optional<DeliveryState> finalStateOf(long offset) {
+        return history.finalStateOf(offset);
     }
 
     public synchronized int heldBy(long memberId) {
@@ -456,7 +456,7 @@ public final class Backlog {
     }
 
     /** Runs several reads under the backlog's lock, so that they see a consistent state. */
-    public synchronized <T> T atOnce(Supplier<T> views) {
+    public synchronized <T> T withLock(Supplier<T> views) {
         return views.get();
     }
 

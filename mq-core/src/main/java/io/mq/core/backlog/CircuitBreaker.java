@@ -26,7 +26,7 @@ final class CircuitBreaker {
      * settings, two successful trials close the breaker. If the consumer still fails nine messages in ten, the breaker
      * soon trips again.
      */
-    private static final int FORGIVEN_BY_TRIAL = 10;
+    private static final int FAILURES_CLEARED_PER_TRIAL = 10;
 
     /**
      * The latest outcome of each recently settled message key, oldest first. True means a permanent failure. Keys are
@@ -66,7 +66,7 @@ final class CircuitBreaker {
     }
 
     void failed(Slot slot) {
-        note(keyOf(slot), true);
+        recordOutcome(keyOf(slot), true);
     }
 
     void succeeded(Slot slot, RetryPolicy retries) {
@@ -75,17 +75,17 @@ final class CircuitBreaker {
             return;
         }
         if (isOpen(retries)) {
-            forgiveOldest();
+            clearOldestFailures();
             nextTrial = 0;
         }
-        note(keyOf(slot), false);
+        recordOutcome(keyOf(slot), false);
         if (failures == 0) {
-            release();
+            reset();
         }
     }
 
-    private void forgiveOldest() {
-        int left = Math.max(0, failures - FORGIVEN_BY_TRIAL);
+    private void clearOldestFailures() {
+        int left = Math.max(0, failures - FAILURES_CLEARED_PER_TRIAL);
         for (Map.Entry<Long, Boolean> each : recent.entrySet()) {
             if (failures > left && each.setValue(false)) {
                 failures--;
@@ -93,7 +93,7 @@ final class CircuitBreaker {
         }
     }
 
-    void release() {
+    void reset() {
         earlierAcks += recent.size() - failures;
         recent.clear();
         failures = 0;
@@ -104,7 +104,7 @@ final class CircuitBreaker {
         return slot.key == Slot.NO_KEY ? slot.offset : slot.key;
     }
 
-    private void note(long key, boolean hasFailed) {
+    private void recordOutcome(long key, boolean hasFailed) {
         earlierAcks = Math.max(0, earlierAcks - 1);
         forget(key);
         if (recent.size() == KEYS) {
@@ -131,7 +131,7 @@ final class CircuitBreaker {
     void load(Unpacker in) {
         nextTrial = in.nextLong();
         for (int rest = in.nextInt(); rest > 0; rest--) {
-            note(in.nextLong(), in.nextFlag());
+            recordOutcome(in.nextLong(), in.nextFlag());
         }
         earlierAcks = in.nextInt();
     }

@@ -38,8 +38,8 @@ final class History {
             return;
         }
         Range last = ranges.peekLast();
-        boolean goesOn = last != null && last.to == from && last.end == end;
-        ranges.add(new Range(goesOn ? ranges.removeLast().from : from, to, end));
+        boolean extendsLast = last != null && last.to == from && last.end == end;
+        ranges.add(new Range(extendsLast ? ranges.removeLast().from : from, to, end));
         if (ranges.size() > RANGES_MAX) {
             completeFrom = Math.max(completeFrom, ranges.removeFirst().to);
         }
@@ -56,7 +56,7 @@ final class History {
     }
 
     /** Returns the final state of the message at an offset, or empty if the history no longer covers it. */
-    Optional<DeliveryState> endOf(long offset) {
+    Optional<DeliveryState> finalStateOf(long offset) {
         return ranges.stream()
                 .filter(range -> range.from <= offset && offset < range.to)
                 .map(Range::end)

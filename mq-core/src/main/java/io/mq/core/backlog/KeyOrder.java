@@ -67,7 +67,7 @@ final class KeyOrder {
     void move(Slot slot, Status status, long time) {
         if (slot.status == Status.LEASED) {
             countLease(slot, -1);
-            takeBackAfter(slot);
+            revokeLaterLeases(slot);
         }
         if (status.isDead()) {
             unlink(slot);
@@ -87,9 +87,9 @@ final class KeyOrder {
         unblock(slot.key);
     }
 
-    private void takeBackAfter(Slot failed) {
-        KeyChain line = byKey.get(failed.key);
-        for (Slot later = failed.nextOfKey; later != null && line.leased > 0; later = later.nextOfKey) {
+    private void revokeLaterLeases(Slot failed) {
+        KeyChain chain = byKey.get(failed.key);
+        for (Slot later = failed.nextOfKey; later != null && chain.leased > 0; later = later.nextOfKey) {
             if (later.status == Status.LEASED) {
                 countLease(later, -1);
                 slots.hold(later, null);
@@ -99,9 +99,9 @@ final class KeyOrder {
     }
 
     private void unblock(long key) {
-        KeyChain line = byKey.get(key);
-        if (line != null && line.leased == 0 && line.first.status == Status.BLOCKED) {
-            slots.change(line.first, Status.READY, 0);
+        KeyChain chain = byKey.get(key);
+        if (chain != null && chain.leased == 0 && chain.first.status == Status.BLOCKED) {
+            slots.change(chain.first, Status.READY, 0);
         }
     }
 
@@ -125,15 +125,15 @@ final class KeyOrder {
         if (slot.key == Slot.NO_KEY) {
             return;
         }
-        KeyChain line = byKey.get(slot.key);
-        if (line == null) {
-            line = new KeyChain();
-            byKey.put(slot.key, line);
+        KeyChain chain = byKey.get(slot.key);
+        if (chain == null) {
+            chain = new KeyChain();
+            byKey.put(slot.key, chain);
         }
-        Slot before = before(line, slot);
-        Slot after = before == null ? line.first : before.nextOfKey;
-        connect(line, before, slot);
-        connect(line, slot, after);
+        Slot before = before(chain, slot);
+        Slot after = before == null ? chain.first : before.nextOfKey;
+        connect(chain, before, slot);
+        connect(chain, slot, after);
         if (after != null && after.status == Status.READY) {
             slots.change(after, Status.BLOCKED, 0);
         }
@@ -143,33 +143,33 @@ final class KeyOrder {
         if (slot.key == Slot.NO_KEY) {
             return;
         }
-        KeyChain line = byKey.get(slot.key);
-        connect(line, before(line, slot), slot.nextOfKey);
+        KeyChain chain = byKey.get(slot.key);
+        connect(chain, before(chain, slot), slot.nextOfKey);
         slot.nextOfKey = null;
-        if (line.first == null) {
+        if (chain.first == null) {
             byKey.remove(slot.key);
         }
     }
 
     /** Links two slots as neighbors. A null argument stands for the start or the end of the list. */
-    private static void connect(KeyChain line, Slot before, Slot after) {
-        line.recent = before;
+    private static void connect(KeyChain chain, Slot before, Slot after) {
+        chain.recent = before;
         if (before == null) {
-            line.first = after;
+            chain.first = after;
         } else {
             before.nextOfKey = after;
         }
         if (after == null) {
-            line.last = before;
+            chain.last = before;
         }
     }
 
-    private static Slot before(KeyChain line, Slot slot) {
-        if (line.last == null || line.last.offset < slot.offset) {
-            return line.last;
+    private static Slot before(KeyChain chain, Slot slot) {
+        if (chain.last == null || chain.last.offset < slot.offset) {
+            return chain.last;
         }
-        Slot before = line.recent != null && line.recent.offset < slot.offset ? line.recent : null;
-        for (Slot each = before == null ? line.first : before.nextOfKey;
+        Slot before = chain.recent != null && chain.recent.offset < slot.offset ? chain.recent : null;
+        for (Slot each = before == null ? chain.first : before.nextOfKey;
                 each.offset < slot.offset;
                 each = each.nextOfKey) {
             before = each;
@@ -193,7 +193,7 @@ final class KeyOrder {
     }
 
     Optional<Slot> firstOf(long key) {
-        return Optional.ofNullable(byKey.get(key)).map(line -> line.first);
+        return Optional.ofNullable(byKey.get(key)).map(chain -> chain.first);
     }
 
     int heldBy(long memberId) {

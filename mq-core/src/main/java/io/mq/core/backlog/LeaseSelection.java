@@ -14,13 +14,13 @@ final class LeaseSelection {
     private final LeaseDemand demand;
     private final RetryPolicy retries;
     private final List<Slot> picked = new ArrayList<>();
-    private int room;
+    private int countMax;
     private long bytes;
 
     private LeaseSelection(LeaseDemand demand, RetryPolicy retries, int allowance) {
         this.demand = demand;
         this.retries = retries;
-        this.room = Math.min(demand.messagesMax(), allowance);
+        this.countMax = Math.min(demand.messagesMax(), allowance);
     }
 
     static List<Slot> from(Slots slots, LeaseDemand demand, RetryPolicy retries, int allowance) {
@@ -52,13 +52,13 @@ final class LeaseSelection {
     private boolean tryAdd(Slot slot) {
         boolean isFirst = picked.isEmpty() && demand.isNewBatch();
         boolean isAlone = slot.isAtLastRetry(retries);
-        int roomWithIt = Math.min(room, slot.heldMax(retries) - demand.held());
-        if (picked.size() >= roomWithIt || (!isFirst && (isAlone || bytes + slot.bytes > demand.bytesMax()))) {
+        int countMaxWithSlot = Math.min(countMax, slot.heldMax(retries) - demand.held());
+        if (picked.size() >= countMaxWithSlot || (!isFirst && (isAlone || bytes + slot.bytes > demand.bytesMax()))) {
             return false;
         }
         picked.add(slot);
         bytes += slot.bytes;
-        room = isAlone ? 1 : roomWithIt;
+        countMax = isAlone ? 1 : countMaxWithSlot;
         return true;
     }
 }

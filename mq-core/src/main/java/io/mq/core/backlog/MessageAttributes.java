@@ -86,7 +86,7 @@ public record MessageAttributes(
      * letter becomes the copy to deliver, because retention may have deleted the original record. The expiry time is
      * cleared, because the operator wants the message delivered regardless of its TTL.
      */
-    MessageAttributes revived() {
+    MessageAttributes redriven() {
         return new MessageAttributes(
                 Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, original, false);
     }

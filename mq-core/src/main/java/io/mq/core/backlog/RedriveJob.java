@@ -52,7 +52,7 @@ final class RedriveJob {
                 slots.isEmpty() ? 0 : (int) slots.all().filter(Slot::isSelected).count();
     }
 
-    void steer(RedriveCommand command) {
+    void applyCommand(RedriveCommand command) {
         switch (command.step()) {
             case START -> {
                 redriven = 0;
@@ -60,16 +60,16 @@ final class RedriveJob {
                 usedUntilNanos = command.now() * NANOS_PER_MILLI - BURST_NANOS - headStartNanos(command);
             }
             case ADD -> select(command);
-            case STOP -> turn(State.STOPPED);
-            case RESUME -> turn(State.RUNNING);
+            case STOP -> changeState(State.STOPPED);
+            case RESUME -> changeState(State.RUNNING);
             case CANCEL -> {
-                turn(State.CANCELLED);
+                changeState(State.CANCELLED);
                 slots.from(floor).forEach(this::drop);
             }
         }
     }
 
-    private void turn(State next) {
+    private void changeState(State next) {
         state = selected == 0 ? state : next;
     }
 
@@ -77,9 +77,9 @@ final class RedriveJob {
         Stream<Slot> named = command.offsets()
                 .map(offsets -> offsets.stream().map(slots::find).filter(Objects::nonNull))
                 .orElseGet(slots::all);
-        named.filter(slot -> slot.status.isSetAside() && !slot.isSelected()).forEach(slot -> {
+        named.filter(slot -> slot.status.isParkedOrDead() && !slot.isSelected()).forEach(slot -> {
             floor = selected++ == 0 ? slot.offset : Math.min(floor, slot.offset);
-            slots.note(slot, slot.attributes().selected(true));
+            slots.setAttributes(slot, slot.attributes().selected(true));
         });
         state = selected == 0 ? State.FINISHED : State.RUNNING;
         long jobNanos = TimeUnit.SECONDS.toNanos(Math.max(command.jobMessages(), selected)) / command.perSecond();
@@ -102,7 +102,7 @@ final class RedriveJob {
     int remainingWith(Optional<List<Long>> offsets) {
         if (offsets.isEmpty()) {
             return Stream.of(Status.values())
-                    .filter(Status::isSetAside)
+                    .filter(Status::isParkedOrDead)
                     .mapToInt(slots::count)
                     .sum();
         }
@@ -110,7 +110,7 @@ final class RedriveJob {
                 + (int) offsets.get().stream()
                         .distinct()
                         .map(slots::find)
-                        .filter(slot -> slot != null && slot.status.isSetAside() && !slot.isSelected())
+                        .filter(slot -> slot != null && slot.status.isParkedOrDead() && !slot.isSelected())
                         .count();
     }
 
@@ -120,7 +120,7 @@ final class RedriveJob {
             return;
         }
         selected--;
-        slots.note(slot, slot.attributes().selected(false));
+        slots.setAttributes(slot, slot.attributes().selected(false));
         if (selected == 0 && state != State.CANCELLED) {
             state = State.FINISHED;
         }

@@ -23,10 +23,10 @@ final class Slot {
     /**
      * The lease on a message.
      *
-     * @param company how many messages the member held in total right after this lease was granted. {@code heldMax}
+     * @param heldCount how many messages the member held in total right after this lease was granted. {@code heldMax}
      *     uses this number to isolate poison messages.
      */
-    record Hold(Lease lease, int company) {
+    record Hold(Lease lease, int heldCount) {
         int heapBytes() {
             return 104 + lease.consumerId().length();
         }
@@ -49,7 +49,7 @@ final class Slot {
     Hold hold;
 
     /** Null if the message has no attributes. */
-    CompactAttributes compactNotes;
+    CompactAttributes compactAttributes;
 
     /** The next slot with the same key, or null if there is none. */
     Slot nextOfKey;
@@ -62,15 +62,15 @@ final class Slot {
     }
 
     MessageAttributes attributes() {
-        return compactNotes == null ? MessageAttributes.NONE : compactNotes.expand();
+        return compactAttributes == null ? MessageAttributes.NONE : compactAttributes.expand();
     }
 
     long expiresAt() {
-        return compactNotes == null ? Expiry.NEVER : compactNotes.expiresAt();
+        return compactAttributes == null ? Expiry.NEVER : compactAttributes.expiresAt();
     }
 
     boolean isSelected() {
-        return compactNotes != null && compactNotes.common.isSelected();
+        return compactAttributes != null && compactAttributes.common.isSelected();
     }
 
     /** Returns the time at which the message's lease, delay or TTL runs out. */
@@ -106,7 +106,7 @@ final class Slot {
         if (hold == null) {
             return Integer.MAX_VALUE;
         }
-        return isAtLastRetry(retries) ? 1 : Math.max(1, hold.company / 2);
+        return isAtLastRetry(retries) ? 1 : Math.max(1, hold.heldCount / 2);
     }
 
     /** Serializes the slot, delta-encoded against the previous slot in its page. */
@@ -123,10 +123,10 @@ final class Slot {
         if (!hasSameHold) {
             out.addOptional(Optional.ofNullable(hold), own -> {
                 own.lease.pack(out);
-                out.add(own.company);
+                out.add(own.heldCount);
             });
         }
-        out.addOptional(Optional.ofNullable(compactNotes), own -> own.expand().pack(out));
+        out.addOptional(Optional.ofNullable(compactAttributes), own -> own.expand().pack(out));
     }
 
     /** Deserializes a slot and adds it to {@code slots}. */

@@ -51,11 +51,11 @@ final class Slots {
     private Page recent;
 
     private final SharedValues<Slot.Hold> holds = new SharedValues<>(Slot.Hold::heapBytes);
-    private final SharedValues<MessageAttributes> notesWithReason = new SharedValues<>(MessageAttributes::heapBytes);
-    private final SharedValues<MessageAttributes> otherNotes = new SharedValues<>(MessageAttributes::heapBytes);
+    private final SharedValues<MessageAttributes> attributesWithReason = new SharedValues<>(MessageAttributes::heapBytes);
+    private final SharedValues<MessageAttributes> attributesWithoutReason = new SharedValues<>(MessageAttributes::heapBytes);
     private int size;
-    private int withNotes;
-    private long notesBytes;
+    private int slotsWithAttributes;
+    private long attributesBytes;
     private int deadWithKey;
     private long reasonChars;
 
@@ -129,30 +129,30 @@ final class Slots {
         enter(page, slot);
     }
 
-    void note(Slot slot, MessageAttributes attributes) {
+    void setAttributes(Slot slot, MessageAttributes attributes) {
         replaceAttributes(slot, attributes);
         change(slot, slot.status, slot.time);
     }
 
     private void replaceAttributes(Slot slot, MessageAttributes attributes) {
-        CompactAttributes before = slot.compactNotes;
-        slot.compactNotes = null;
+        CompactAttributes before = slot.compactAttributes;
+        slot.compactAttributes = null;
         if (!attributes.isEmpty()) {
-            slot.compactNotes = CompactAttributes.of(attributes, sharedOf(attributes)::acquire);
-            withNotes++;
-            notesBytes += slot.compactNotes.heapBytes();
+            slot.compactAttributes = CompactAttributes.of(attributes, sharedOf(attributes)::acquire);
+            slotsWithAttributes++;
+            attributesBytes += slot.compactAttributes.heapBytes();
             reasonChars += attributes.reason().length();
         }
         if (before != null) {
             sharedOf(before.common).release(before.common);
-            withNotes--;
-            notesBytes -= before.heapBytes();
+            slotsWithAttributes--;
+            attributesBytes -= before.heapBytes();
             reasonChars -= before.common.reason().length();
         }
     }
 
     private SharedValues<MessageAttributes> sharedOf(MessageAttributes attributes) {
-        return attributes.reason().isEmpty() ? otherNotes : notesWithReason;
+        return attributes.reason().isEmpty() ? attributesWithoutReason : attributesWithReason;
     }
 
     /**
@@ -286,12 +286,12 @@ final class Slots {
      */
     Footprint footprint() {
         long used = (long) size * Slot.HEAP_BYTES
-                + notesBytes
+                + attributesBytes
                 + (long) pages.size() * PAGE_HEAP_BYTES
                 + holds.heapBytes()
-                + notesWithReason.heapBytes()
-                + otherNotes.heapBytes();
-        long growth = (long) (size - withNotes) * CompactAttributes.HEAP_BYTES
+                + attributesWithReason.heapBytes()
+                + attributesWithoutReason.heapBytes();
+        long growth = (long) (size - slotsWithAttributes) * CompactAttributes.HEAP_BYTES
                 + (long) Math.min(size, CircuitBreaker.KEYS) * CircuitBreaker.KEY_HEAP_BYTES
                 + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
         // Slots share equal failure reasons on the heap, but a serialized page stores the reason once per slot.
@@ -299,8 +299,8 @@ final class Slots {
         return new Footprint(
                 used,
                 used + growth,
-                notesWithReason.heapBytes() + packedReasons,
-                (long) (size + withNotes) * PACKED_BYTES + packedReasons);
+                attributesWithReason.heapBytes() + packedReasons,
+                (long) (size + slotsWithAttributes) * PACKED_BYTES + packedReasons);
     }
 
     long reasonChars() {

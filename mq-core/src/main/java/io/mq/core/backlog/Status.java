@@ -13,22 +13,22 @@ public enum Status {
     DEAD_LETTER_PENDING(DeliveryState.DEAD),
     DEAD_LETTERED(DeliveryState.DEAD);
 
-    private final DeliveryState shown;
+    private final DeliveryState deliveryState;
 
-    Status(DeliveryState shown) {
-        this.shown = shown;
+    Status(DeliveryState deliveryState) {
+        this.deliveryState = deliveryState;
     }
 
-    public DeliveryState shown() {
-        return shown;
+    public DeliveryState deliveryState() {
+        return deliveryState;
     }
 
     boolean isDead() {
-        return shown == DeliveryState.DEAD;
+        return deliveryState == DeliveryState.DEAD;
     }
 
     /** Returns whether a message keeps this status until an operator intervenes. */
-    public boolean isSetAside() {
+    public boolean isParkedOrDead() {
         return this == PARKED || isDead();
     }
 

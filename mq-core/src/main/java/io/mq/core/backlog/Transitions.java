@@ -54,8 +54,8 @@ final class Transitions {
         return granted;
     }
 
-    void passTime(long now, RetryPolicy retries) {
-        job.take(now).forEach(this::revive);
+    void advanceTime(long now, RetryPolicy retries) {
+        job.take(now).forEach(this::requeue);
         while (slots.mayBeDue(now)) {
             for (Slot slot : slots.takeDue(now)) {
                 // Check that the slot is still due. An earlier iteration may have revoked its lease by timing out a
@@ -71,7 +71,7 @@ final class Transitions {
         if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
             end(slot, DeliveryState.EXPIRED);
         } else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) {
-            giveUp(slot, Cause.LEASE_EXPIRED, slot.attributes().reason(), now, retries);
+            failPermanently(slot, Cause.LEASE_EXPIRED, slot.attributes().reason(), now, retries);
         } else {
             order.queueUp(slot);
         }
@@ -111,7 +111,7 @@ final class Transitions {
             case NACK -> nack(settlement, slot, now, retries);
             case REJECT -> {
                 slot.attempts++;
-                yield giveUp(slot, Cause.REJECTED, settlement.reason(), now, retries);
+                yield failPermanently(slot, Cause.REJECTED, settlement.reason(), now, retries);
             }
             case RENEW -> {
                 slots.change(
@@ -127,23 +127,23 @@ final class Transitions {
             case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), settlement.reason());
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
-            case FREE -> slot.attributes().cause().isPresent() ? revive(slot) : release(slot);
+            case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : release(slot);
             case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
 
     private DeliveryState nack(MessageSettlement settlement, Slot slot, long now, RetryPolicy retries) {
         if (++slot.attempts >= retries.maxAttempts()) {
-            return giveUp(slot, Cause.ATTEMPTS_EXHAUSTED, settlement.reason(), now, retries);
+            return failPermanently(slot, Cause.ATTEMPTS_EXHAUSTED, settlement.reason(), now, retries);
         }
-        long dice = settlement.leaseId() + slot.offset * 7919;
+        long jitterSeed = settlement.leaseId() + slot.offset * 7919;
         long delay =
-                settlement.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, dice));
+                settlement.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, jitterSeed));
         setAside(slot, Status.DELAYED, now + delay, Optional.empty(), settlement.reason());
         return delay == 0 ? release(slot) : DeliveryState.DELAYED;
     }
 
-    private DeliveryState giveUp(Slot slot, Cause cause, String reason, long now, RetryPolicy retries) {
+    private DeliveryState failPermanently(Slot slot, Cause cause, String reason, long now, RetryPolicy retries) {
         circuitBreaker.failed(slot);
         boolean parks = cause != Cause.REJECTED && retries.afterLastAttempt() == RetryPolicy.AfterLastAttempt.PARK_KEY;
         return setAside(slot, parks ? Status.PARKED : Status.DEAD_LETTER_PENDING, now, Optional.of(cause), reason);
@@ -154,24 +154,24 @@ final class Transitions {
         slots.hold(slot, null);
         // Store the reason for a retry only while less than an eighth of the limit is used. This leaves space for the
         // more important reasons for permanent failures.
-        boolean hasRoom = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
-        slots.note(slot, slot.attributes().failed(cause, hasRoom ? reason : ""));
-        return status.shown();
+        boolean reasonFits = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
+        slots.setAttributes(slot, slot.attributes().failed(cause, reasonFits ? reason : ""));
+        return status.deliveryState();
     }
 
     private DeliveryState release(Slot slot) {
         job.drop(slot);
         order.queueUp(slot);
         slots.hold(slot, null);
-        return slot.status.shown();
+        return slot.status.deliveryState();
     }
 
     /** Returns a dead or parked message to the queue and resets its attempts. */
-    DeliveryState revive(Slot slot) {
+    DeliveryState requeue(Slot slot) {
         release(slot);
         slot.attempts = 0;
-        slots.note(slot, slot.attributes().revived());
-        return slot.status.shown();
+        slots.setAttributes(slot, slot.attributes().redriven());
+        return slot.status.deliveryState();
     }
 
     DeliveryState end(Slot slot, DeliveryState end) {

@@ -31,7 +31,7 @@ public final class AccessEntries {
      * Returns whether the cluster can store {@code FilterScope} entries, which limit a group's filter to certain
      * topics. Version 0.3.0 cannot read these entries, so the result is false until the upgrade to 0.4.0 has finished.
      */
-    public boolean keepsFilterScopes() {
+    public boolean supportsFilterScopes() {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_4);
     }
 

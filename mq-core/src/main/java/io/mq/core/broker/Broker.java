@@ -226,8 +226,8 @@ public final class Broker implements Closeable {
      * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
      * if the leader of the catalog shard coordinates every group.
      */
-    public boolean spreadsReaders() {
-        return shards.spreadsReaders();
+    public boolean distributesCoordinators() {
+        return shards.distributesCoordinators();
     }
 
     /**
@@ -249,7 +249,7 @@ public final class Broker implements Closeable {
      * operations keep working.
      */
     public void drain() {
-        status.closing();
+        status.markClosing();
         membership.ifPresent(NodeMembership::drain);
         reader.drain();
         searches.drain();

@@ -88,7 +88,7 @@ final class BrokerAssembly {
     private final MemoryBudget memory;
     private final RecoveryMemory recoveryMemory;
     private final TrafficCounters counters = new TrafficCounters();
-    private final CorruptionReports damage = new CorruptionReports();
+    private final CorruptionReports corruptionReports = new CorruptionReports();
 
     /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
@@ -153,7 +153,7 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
-        membership.ifPresent(taken -> taken.hasMasterKeys(keyring.masterKeyIds()));
+        membership.ifPresent(nodeMembership -> nodeMembership.setMasterKeyIds(keyring.masterKeyIds()));
         List<StateChangeRelay> relays = new ArrayList<>();
         List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
@@ -192,18 +192,18 @@ final class BrokerAssembly {
     }
 
     private Leadership leadership(int shard) {
-        return membership.map(taken -> taken.leadership(shard)).orElse(platform.leadership());
+        return membership.map(nodeMembership -> nodeMembership.leadership(shard)).orElse(platform.leadership());
     }
 
     private ShardData data(int shard, CheckpointStore.Opener opener, StateListener listener) throws IOException {
-        ShardDirectory place = directory.shard(shard);
-        CheckpointStore store = opener.open(place.checkpoint());
+        ShardDirectory shardDirectory = directory.shard(shard);
+        CheckpointStore store = opener.open(shardDirectory.checkpoint());
         stores.add(store);
         ShardData.Platform dataPlatform = platform.data(threads, keyring);
         return ShardData.open(
-                config.data().share(shardCount()),
+                config.data().perShard(shardCount()),
                 dataPlatform,
-                place,
+                shardDirectory,
                 store,
                 journals(shard, dataPlatform),
                 recoveryMemory,
@@ -212,7 +212,7 @@ final class BrokerAssembly {
 
     private JournalSource journals(int shard, ShardData.Platform dataPlatform) throws IOException {
         if (shard > 0) {
-            return shared(membership.orElseThrow(), shard, dataPlatform);
+            return raftJournalSource(membership.orElseThrow(), shard, dataPlatform);
         }
         FileJournalSource single = new FileJournalSource(
                 config.data().journal(), dataPlatform, directory.shard(shard).journal(), platform.listener());
@@ -220,16 +220,16 @@ final class BrokerAssembly {
                 ? single
                 : new MigratingJournalSource(
                         single,
-                        shared(membership.get(), shard, dataPlatform),
+                        raftJournalSource(membership.get(), shard, dataPlatform),
                         !directory.disk().list(directory.raft()).isEmpty());
     }
 
-    private RaftJournalSource shared(NodeMembership taken, int shard, ShardData.Platform dataPlatform) {
-        RaftJournalConfig shared = config.raftJournal(shardCount());
+    private RaftJournalSource raftJournalSource(NodeMembership nodeMembership, int shard, ShardData.Platform dataPlatform) {
+        RaftJournalConfig raftConfig = config.raftJournal(shardCount());
         return new RaftJournalSource(
-                shared,
+                raftConfig,
                 platform.listener(),
-                checkpoint -> taken.log(directory, shard, checkpoint, shared.largestEntryBytes()),
+                checkpoint -> nodeMembership.log(directory, shard, checkpoint, raftConfig.largestEntryBytes()),
                 dataPlatform.threads());
     }
 
@@ -240,7 +240,7 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock(),
                 new CountingListener(counters, platform.listener()),
-                damage::found,
+                corruptionReports::found,
                 new SliceDecryptor(id -> keyring.cipher(state.requireKey(id))),
                 memory.account(Share.BATCH_CACHE));
     }
@@ -269,7 +269,7 @@ final class BrokerAssembly {
                 masterKeyId -> membership.isEmpty() || membership.get().isMasterKeyKnownToAll(masterKeyId));
         FeatureLevelUpgrader levels = new FeatureLevelUpgrader(
                 shards,
-                level -> membership.isEmpty() || membership.get().isKnownToAll(level),
+                level -> membership.isEmpty() || membership.get().isLevelSupportedByAll(level),
                 config.upgradeDelay(),
                 // A node with a master key cannot encrypt until the SECURITY feature level is reached. Pass that level
                 // as required, so that the upgrader skips its usual delay. Otherwise messages would be stored
@@ -316,11 +316,11 @@ final class BrokerAssembly {
         if (membership.isPresent()) {
             membership.get().opened(shards.all().stream().map(Shard::data).toList());
         }
-        admission.follow(subscriptions);
-        Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), damage::found);
+        admission.watchLeadership(subscriptions);
+        Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), corruptionReports::found);
 
         if (membership.isEmpty()) {
-            encryption.begin(levels);
+            encryption.enableAtStartup(levels);
         }
         BrokerMaintenance maintenance = new BrokerMaintenance(
                 config.maintenance(),
@@ -341,7 +341,7 @@ final class BrokerAssembly {
         BrokerMaintenance.repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
             metadata.measure();
             if (metadata.isNearlyFull()) {
-                limiter.forgetSomeIdle();
+                limiter.evictSomeIdle();
             }
         });
         BrokerStatus status = new BrokerStatus(
@@ -352,7 +352,7 @@ final class BrokerAssembly {
                 queues,
                 diskSpace,
                 counters,
-                damage,
+                corruptionReports,
                 scrubber,
                 encryption,
                 membership);
@@ -360,7 +360,7 @@ final class BrokerAssembly {
                 .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
         BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, membership, platform.clock());
-        membership.ifPresent(taken -> taken.serving(status, gauges::report));
+        membership.ifPresent(nodeMembership -> nodeMembership.serving(status, gauges::report));
         return new Broker(
                 directory,
                 shards,

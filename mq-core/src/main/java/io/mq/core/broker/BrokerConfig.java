@@ -95,6 +95,6 @@ public record BrokerConfig(
                 configuration.get(DeliverySettings.DELIVERY_THREADS),
                 memory,
                 configuration.get(NodeSettings.UPGRADE_DELAY),
-                MasterSecrets.from(configuration, NioDisk.reading()));
+                MasterSecrets.from(configuration, NioDisk.readOnly()));
     }
 }

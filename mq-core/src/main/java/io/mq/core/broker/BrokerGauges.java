@@ -196,7 +196,7 @@ final class BrokerGauges implements Gauges {
         CompletableFuture<ClusterDescription> described =
                 cluster.describe().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         Map<String, NodeReport> reports =
-                membership.map(NodeMembership::reportsOfOthers).orElse(Map.of());
+                membership.map(NodeMembership::fetchPeerReports).orElse(Map.of());
         return described
                 .handle((description, failure) -> failure == null
                         ? new Gathered(description.nodes(), description.shards(), reports)

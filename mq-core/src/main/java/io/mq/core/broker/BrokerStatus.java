@@ -46,14 +46,14 @@ public final class BrokerStatus {
     private final Queues queues;
     private final DiskSpace diskSpace;
     private final TrafficCounters counters;
-    private final CorruptionReports damage;
+    private final CorruptionReports corruptionReports;
     private final Scrubber scrubber;
-    private final EncryptionMaintenance seals;
+    private final EncryptionMaintenance encryptionMaintenance;
     private final Optional<NodeMembership> membership;
 
     private final String version = Version.current();
 
-    private final List<Supplier<List<String>>> others = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<String>>> problemSources = new CopyOnWriteArrayList<>();
 
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
@@ -68,7 +68,7 @@ public final class BrokerStatus {
             Queues queues,
             DiskSpace diskSpace,
             TrafficCounters counters,
-            CorruptionReports damage,
+            CorruptionReports corruptionReports,
             Scrubber scrubber,
             EncryptionMaintenance encryption,
             Optional<NodeMembership> membership) {
@@ -79,13 +79,13 @@ public final class BrokerStatus {
         this.queues = queues;
         this.diskSpace = diskSpace;
         this.counters = counters;
-        this.damage = damage;
+        this.corruptionReports = corruptionReports;
         this.scrubber = scrubber;
-        this.seals = encryption;
+        this.encryptionMaintenance = encryption;
         this.membership = membership;
     }
 
-    void closing() {
+    void markClosing() {
         isClosing = true;
     }
 
@@ -105,16 +105,16 @@ public final class BrokerStatus {
         }
         checkpointProblem(problems);
         problems.addAll(queues.problems());
-        damage.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
-        if (damages() > 0 && membership.isPresent()) {
+        corruptionReports.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
+        if (corruptionCount() > 0 && membership.isPresent()) {
             problems.add(DAMAGED_REPLICA);
         }
         EncryptionStatus encryption = encryption();
         problems.addAll(encryption.problems());
-        List<String> apart = membership.map(NodeMembership::problems).orElse(List.of());
-        problems.addAll(apart);
-        others.forEach(source -> problems.addAll(source.get()));
-        return new BrokerHealth(isLive, isLive && !isClosing && !encryption.isAwaited() && apart.isEmpty(), problems);
+        List<String> clusterProblems = membership.map(NodeMembership::problems).orElse(List.of());
+        problems.addAll(clusterProblems);
+        problemSources.forEach(source -> problems.addAll(source.get()));
+        return new BrokerHealth(isLive, isLive && !isClosing && !encryption.isAwaited() && clusterProblems.isEmpty(), problems);
     }
 
     /**
@@ -123,8 +123,8 @@ public final class BrokerStatus {
      *
      * @param source called often and from any thread
      */
-    public void addProblemsOf(Supplier<List<String>> source) {
-        others.add(source);
+    public void addProblemSource(Supplier<List<String>> source) {
+        problemSources.add(source);
     }
 
     /**
@@ -175,7 +175,7 @@ public final class BrokerStatus {
         return grpcAddresses;
     }
 
-    public void servesGrpcAt(List<InetSocketAddress> addresses) {
+    public void setGrpcAddresses(List<InetSocketAddress> addresses) {
         grpcAddresses = List.copyOf(addresses);
     }
 
@@ -243,8 +243,8 @@ public final class BrokerStatus {
     }
 
     /** Returns the number of distinct corrupt locations found in stored data since startup. */
-    public int damages() {
-        return damage.reports().size();
+    public int corruptionCount() {
+        return corruptionReports.reports().size();
     }
 
     /** Returns the number of complete passes that the scrubber has made over the stored data since startup. */
@@ -253,7 +253,7 @@ public final class BrokerStatus {
     }
 
     public EncryptionStatus encryption() {
-        return seals.status();
+        return encryptionMaintenance.status();
     }
 
     /** Returns this node's cluster metrics, or empty if the node is not in a cluster. */

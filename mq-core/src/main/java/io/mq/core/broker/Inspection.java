@@ -26,14 +26,14 @@ import java.util.Optional;
  */
 public final class Inspection {
 
-    private static final int SOUND = 0;
+    private static final int EXIT_INTACT = 0;
 
     private final Disk disk;
     private final Path root;
     private final CheckpointReader checkpoints;
     private final PrintStream out;
 
-    private int damages;
+    private int corruptionCount;
     private long segments;
     private long segmentBytes;
 
@@ -66,7 +66,7 @@ public final class Inspection {
         try {
             Path root =
                     dataDirectory.isEmpty() ? ProcessSource.read().get(NodeSettings.DATA_DIR) : Path.of(dataDirectory);
-            return new Inspection(NioDisk.reading(), root, checkpoints, out).run();
+            return new Inspection(NioDisk.readOnly(), root, checkpoints, out).run();
         } catch (StartupException e) {
             errors.println("mq: " + e.getMessage());
             return e.failure().exitStatus();
@@ -83,7 +83,7 @@ public final class Inspection {
                     file.blocks() == 0 ? "empty" : "index %d to %d".formatted(file.firstIndex(), file.nextIndex() - 1),
                     file.bytes(),
                     file.blocks());
-            damaged(file.damage(), "    DAMAGED ");
+            reportCorruption(file.damage(), "    DAMAGED ");
         }
         List<ShardDirectory> shards = DataDirectory.shards(disk, root);
         out.printf("%nCheckpoints%n");
@@ -99,8 +99,8 @@ public final class Inspection {
         }
         out.printf(
                 "%n%,d segments, %,d bytes, %s%n",
-                segments, segmentBytes, damages == 0 ? "all sound" : damages + " DAMAGED");
-        return damages == 0 ? SOUND : StartupFailure.CORRUPT_DATA.exitStatus();
+                segments, segmentBytes, corruptionCount == 0 ? "all sound" : corruptionCount + " DAMAGED");
+        return corruptionCount == 0 ? EXIT_INTACT : StartupFailure.CORRUPT_DATA.exitStatus();
     }
 
     private void inspectCheckpoint(ShardDirectory shard) throws IOException {
@@ -108,7 +108,7 @@ public final class Inspection {
         try {
             checkpoint = checkpoints.read(shard.checkpoint());
         } catch (CorruptFileException e) {
-            damaged(Optional.of(e.damage()), "  DAMAGED " + root.relativize(shard.checkpoint()));
+            reportCorruption(Optional.of(e.damage()), "  DAMAGED " + root.relativize(shard.checkpoint()));
             return;
         }
         out.printf(
@@ -119,7 +119,7 @@ public final class Inspection {
         try {
             new ShardConsistency(shard, hasLocalJournal).requireCheckpointAndJournal(checkpoint, command -> {});
         } catch (StartupException | CorruptFileException e) {
-            damaged(Optional.of(e.getMessage()), "    DAMAGED ");
+            reportCorruption(Optional.of(e.getMessage()), "    DAMAGED ");
         }
     }
 
@@ -142,7 +142,7 @@ public final class Inspection {
         for (Iterator<LogInspection.Report> each = reports.iterator(); each.hasNext(); ) {
             LogInspection.Report report = each.next();
             if (each.hasNext()) {
-                damaged(report.damage(), "    DAMAGED " + report.file().getFileName());
+                reportCorruption(report.damage(), "    DAMAGED " + report.file().getFileName());
             } else {
                 report.damage()
                         .ifPresent(damage -> out.printf(
@@ -152,9 +152,9 @@ public final class Inspection {
         }
     }
 
-    private void damaged(Optional<String> damage, String what) {
+    private void reportCorruption(Optional<String> damage, String what) {
         damage.ifPresent(text -> {
-            damages++;
+            corruptionCount++;
             out.println(what + text);
         });
     }

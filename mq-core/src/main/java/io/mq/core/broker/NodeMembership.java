@@ -22,7 +22,7 @@ public interface NodeMembership {
     String nodeId();
 
     /** Passes the ids of this node's master keys to the clustering layer. The broker calls this method first. */
-    void hasMasterKeys(Set<Long> ids);
+    void setMasterKeyIds(Set<Long> ids);
 
     /** Returns the number of shards in the cluster. */
     int shards();
@@ -54,7 +54,7 @@ public interface NodeMembership {
      * Requests statistics from the other nodes and waits briefly for the responses. Nodes that do not respond are
      * omitted from the result.
      */
-    Map<String, NodeReport> reportsOfOthers();
+    Map<String, NodeReport> fetchPeerReports();
 
     /** Returns this node's view of which node leads the given shard. */
     Leadership leadership(int shard);
@@ -76,7 +76,7 @@ public interface NodeMembership {
      * Returns whether all nodes support the given {@linkplain io.mq.core.command.FeatureLevels feature level}. Returns
      * false while a node that has a replica is unreachable.
      */
-    boolean isKnownToAll(int featureLevel);
+    boolean isLevelSupportedByAll(int featureLevel);
 
     /**
      * Returns whether all nodes have the given master key. Returns false while a node that has a replica is

@@ -108,7 +108,7 @@ final class QueueShards implements QueueHost {
     @Override
     public CompletableFuture<Void> begin(String group, Topic topic, StartPosition start) {
         StateView state = shards.state();
-        if (state.settings(group).isQueue() && state.hasBegunEverywhere(group, topic)) {
+        if (state.settings(group).isQueue() && state.hasOffsetsInAllPartitions(group, topic)) {
             return CompletableFuture.completedFuture(null);
         }
         GroupConfigurer.requireDeadLetterName(topic);
@@ -116,8 +116,8 @@ final class QueueShards implements QueueHost {
     }
 
     @Override
-    public CompletableFuture<Void> widen(String group, Topic topic) {
-        return starter.widen(group, topic);
+    public CompletableFuture<Void> startInAddedPartitions(String group, Topic topic) {
+        return starter.startAddedPartitions(group, topic);
     }
 
     @Override

@@ -39,7 +39,7 @@ public final class Router {
      */
     public Leadership route(Operation operation) {
         if (operation instanceof Operation.Messages) {
-            return catalog.isLeading() || takesMessagesAnywhere() ? Leadership.ALONE : catalog;
+            return catalog.isLeading() || acceptsPublishesAsFollower() ? Leadership.ALONE : catalog;
         }
         if (operation instanceof Operation.Group group) {
             return coordinator(group.coordinatorKey());
@@ -73,11 +73,11 @@ public final class Router {
      * assignment.
      */
     public boolean servesFetchSessions() {
-        return takesMessagesAnywhere() && consumers.servesAllShards();
+        return acceptsPublishesAsFollower() && consumers.servesAllShards();
     }
 
     /** Returns whether this node accepts publishes even when it is not the catalog's leader. */
-    private boolean takesMessagesAnywhere() {
+    private boolean acceptsPublishesAsFollower() {
         return shards.count() > 1
                 && membership.filter(NodeMembership::isMember).isPresent()
                 && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());

@@ -44,8 +44,8 @@ final class StateChangeRelay implements StateListener {
      * Sets the receivers of the events. Must be called after all shards are open and before any of them applies a new
      * command.
      */
-    void connect(StateView all, Subscriptions readers, Dispatchers ofQueues) {
-        dispatchers = ofQueues;
+    void connect(StateView all, Subscriptions readers, Dispatchers queueDispatchers) {
+        dispatchers = queueDispatchers;
         state = all;
         subscriptions = readers;
     }
@@ -84,7 +84,7 @@ final class StateChangeRelay implements StateListener {
     }
 
     private void forget(Topic topic) {
-        keyring.forget(topic.id());
+        keyring.evictTopic(topic.id());
         if (isCatalog) {
             counters.remove(topic);
         }

@@ -48,7 +48,7 @@ public final class Checkpointer {
     private long savedIndex = -1;
 
     /** File cleanup that is postponed because an open snapshot may still need the files. Guarded by {@code this}. */
-    private LogFiles kept = LogFiles.NONE;
+    private LogFiles deferredCleanup = LogFiles.NONE;
 
     /** Guarded by {@code this}. */
     private int openSnapshots;
@@ -60,7 +60,7 @@ public final class Checkpointer {
     private final AtomicLong coveredBytes = new AtomicLong();
 
     /** Whether an early checkpoint has been requested, for example to free disk space. */
-    private volatile boolean isWanted;
+    private volatile boolean isCheckpointRequested;
 
     private volatile long completedNanos;
     private volatile IOException lastFailure;
@@ -70,7 +70,7 @@ public final class Checkpointer {
      *
      * @param journalBytes the number of bytes that the journal had written when the state changes were collected
      */
-    private record Taken(StateDelta delta, long journalBytes) {}
+    private record CollectedChanges(StateDelta delta, long journalBytes) {}
 
     public Checkpointer(ShardState state, CheckpointStore store, ShardDirectory directory, LongSupplier nanoClock) {
         this.state = state;
@@ -89,10 +89,10 @@ public final class Checkpointer {
      *     attempt. After a failure of an fsync or of the journal, no further checkpoints are possible.
      */
     public synchronized boolean checkpoint(Journal journal) throws IOException {
-        isWanted = false;
-        Optional<Taken> taken;
+        isCheckpointRequested = false;
+        Optional<CollectedChanges> taken;
         try {
-            taken = journal.view(applied -> take(journal, applied)).join();
+            taken = journal.view(applied -> collectChanges(journal, applied)).join();
         } catch (CompletionException e) {
             throw new IOException("could not read the state", e.getCause());
         }
@@ -126,14 +126,14 @@ public final class Checkpointer {
     }
 
     /** Returns whether another node is currently fetching a snapshot. */
-    public synchronized boolean isLent() {
+    public synchronized boolean hasOpenSnapshots() {
         return openSnapshots > 0;
     }
 
     private synchronized void snapshotClosed() {
         openSnapshots--;
         // Request a checkpoint, which deletes the files that were retained for the snapshot.
-        isWanted = true;
+        isCheckpointRequested = true;
     }
 
     /**
@@ -160,7 +160,7 @@ public final class Checkpointer {
             return installed;
         }
         unsaved = null;
-        kept = LogFiles.NONE;
+        deferredCleanup = LogFiles.NONE;
         savedIndex = image.applied().index();
         directory.lastCheckpoint().advanceTo(savedIndex);
         coveredBytes.set(journal.bytesWritten());
@@ -169,14 +169,14 @@ public final class Checkpointer {
     }
 
     /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */
-    private Optional<Taken> take(Journal journal, LogPosition applied) {
+    private Optional<CollectedChanges> collectChanges(Journal journal, LogPosition applied) {
         if (!journal.isHealthy()) {
             // Take no checkpoint after a journal failure. The failure may have been a failed fsync of a segment, in
             // which case only the journal still has that data. A checkpoint would let the journal discard it.
             throw new IllegalStateException("the journal has failed; restart mq, which verifies all files");
         }
         long journalBytes = journal.bytesWritten();
-        return state.takeDelta(applied).map(delta -> new Taken(delta, journalBytes));
+        return state.takeDelta(applied).map(delta -> new CollectedChanges(delta, journalBytes));
     }
 
     /**
@@ -218,20 +218,20 @@ public final class Checkpointer {
         savedIndex = delta.applied().index();
         directory.lastCheckpoint().advanceTo(savedIndex);
         completedNanos = nanoClock.getAsLong();
-        freeDisk(delta.files());
+        deleteObsoleteFiles(delta.files());
     }
 
     /**
      * Deletes the files that the saved checkpoint no longer needs. Files that cannot be deleted now are deleted by a
      * later checkpoint or startup.
      */
-    private void freeDisk(LogFiles newlySaved) {
-        LogFiles saved = kept.followedBy(newlySaved);
+    private void deleteObsoleteFiles(LogFiles newlySaved) {
+        LogFiles saved = deferredCleanup.followedBy(newlySaved);
         if (openSnapshots > 0) {
-            kept = saved;
+            deferredCleanup = saved;
             return;
         }
-        kept = LogFiles.NONE;
+        deferredCleanup = LogFiles.NONE;
         try {
             for (ChangedLog changed : saved.changed().values()) {
                 changed.log().checkpointed(changed.state());
@@ -251,12 +251,12 @@ public final class Checkpointer {
     }
 
     /** Requests an early checkpoint. Only a checkpoint frees the disk space of deleted and expired messages. */
-    public void want() {
-        isWanted = true;
+    public void requestCheckpoint() {
+        isCheckpointRequested = true;
     }
 
-    public boolean isWanted() {
-        return isWanted;
+    public boolean isCheckpointRequested() {
+        return isCheckpointRequested;
     }
 
     /** Returns the monotonic time at which the last checkpoint completed. */

@@ -99,7 +99,7 @@ public final class IncomingSnapshot {
     }
 
     /** Returns how many bytes of a piece (one file of the snapshot) have been received so far. */
-    public long arrived(int piece) throws IOException {
+    public long receivedBytes(int piece) throws IOException {
         Path file = file(pieces.get(piece));
         return disk.exists(file) ? disk.size(file) : 0;
     }

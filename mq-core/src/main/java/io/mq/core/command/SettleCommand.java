@@ -78,7 +78,7 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
                         in.nextLong(),
                         in.nextLong(),
                         in.nextOf(SettlementAction.values()),
-                        in.nextOptional(in::nextSpan),
+                        in.nextOptional(in::nextDuration),
                         in.nextText())));
     }
 }

@@ -29,7 +29,7 @@ public final class ConfigFile {
      * Matches leading and trailing whitespace, including the Unicode spaces and invisible characters that come with
      * text pasted from web pages.
      */
-    private static final Pattern BLANKS_AROUND = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
+    private static final Pattern SURROUNDING_WHITESPACE = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
@@ -38,27 +38,27 @@ public final class ConfigFile {
      * because the properties format would treat the comment as part of the value. A {@code #} inside quotes does not
      * match.
      */
-    private static final Pattern COMMENT_BEHIND = Pattern.compile("(\"[^\"]*\"|'[^']*'|[^\"'].*?)\\s#.*");
+    private static final Pattern TRAILING_COMMENT = Pattern.compile("(\"[^\"]*\"|'[^']*'|[^\"'].*?)\\s#.*");
 
     /**
      * The keys that this file must not contain, because they are needed to locate the file. An example is
      * {@code mq.config}.
      */
-    private final Set<String> leading;
+    private final Set<String> forbiddenKeys;
 
     private final Map<String, String> values = new HashMap<>();
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
 
-    private ConfigFile(Setting<?>... leading) {
-        this.leading = Stream.of(leading).map(Setting::key).collect(Collectors.toSet());
+    private ConfigFile(Setting<?>... forbiddenKeys) {
+        this.forbiddenKeys = Stream.of(forbiddenKeys).map(Setting::key).collect(Collectors.toSet());
     }
 
     /**
-     * @param leading the settings that determine the file's path; the file itself must not contain them
+     * @param forbiddenSettings the settings that determine the file's path; the file itself must not contain them
      * @throws StartupException if the file is unreadable or has invalid entries; the message lists all of them
      */
-    static Map<String, String> read(Path path, Setting<?>... leading) {
-        ConfigFile file = new ConfigFile(leading);
+    static Map<String, String> read(Path path, Setting<?>... forbiddenSettings) {
+        ConfigFile file = new ConfigFile(forbiddenSettings);
         try {
             file.load(ConfigText.decode(Files.readAllBytes(path)));
         } catch (NoSuchFileException e) {
@@ -70,10 +70,10 @@ public final class ConfigFile {
         } catch (IOException e) {
             throw unreadable(path, Files.isDirectory(path) ? "it is a directory" : e.toString(), e);
         }
-        if (!file.complaints.isEmpty()) {
+        if (!file.errors.isEmpty()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "%s: %s; see docs/reference/configuration.md".formatted(path, String.join("; ", file.complaints)));
+                    "%s: %s; see docs/reference/configuration.md".formatted(path, String.join("; ", file.errors)));
         }
         return file.values;
     }
@@ -82,8 +82,8 @@ public final class ConfigFile {
      * Like {@link #read}, but returns an empty map if the directory does not exist. If the directory exists, a missing
      * file is an error.
      */
-    static Map<String, String> readBelow(Path folder, String name, Setting<?>... leading) {
-        return Files.exists(folder) ? read(folder.resolve(name), leading) : Map.of();
+    static Map<String, String> readBelow(Path folder, String name, Setting<?>... forbiddenSettings) {
+        return Files.exists(folder) ? read(folder.resolve(name), forbiddenSettings) : Map.of();
     }
 
     private static StartupException unreadable(Path path, String cause, Exception e) {
@@ -108,26 +108,26 @@ public final class ConfigFile {
     }
 
     private static String trimmed(String text) {
-        return BLANKS_AROUND.matcher(text).replaceAll("");
+        return SURROUNDING_WHITESPACE.matcher(text).replaceAll("");
     }
 
     private void add(String key, String value) {
         values.put(key, value);
         if (!Settings.isKey(key)) {
             if (isMeantForMq(key) || value.startsWith("MQ_")) {
-                complaints.add(Settings.unknownKey(key));
+                errors.add(Settings.unknownKey(key));
             }
             return;
         }
         String given = "%s=%s ".formatted(key, CONTROL.matcher(value).replaceAll("?"));
-        if (leading.contains(key)) {
-            complaints.add(given + "cannot be set in a file whose location it determines");
+        if (forbiddenKeys.contains(key)) {
+            errors.add(given + "cannot be set in a file whose location it determines");
         }
         if (CONTROL.matcher(value).find()) {
-            complaints.add(given + "contains an invisible character; save the file as UTF-8, and write \\\\ for \\");
+            errors.add(given + "contains an invisible character; save the file as UTF-8, and write \\\\ for \\");
         }
-        if (COMMENT_BEHIND.matcher(value).matches()) {
-            complaints.add(given + "has a trailing comment; move the comment to its own line, or quote the value");
+        if (TRAILING_COMMENT.matcher(value).matches()) {
+            errors.add(given + "has a trailing comment; move the comment to its own line, or quote the value");
         }
     }
 

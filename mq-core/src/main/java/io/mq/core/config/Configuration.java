@@ -34,8 +34,8 @@ public final class Configuration {
      * @throws StartupException listing every key that is unknown or has an invalid value
      */
     public static Configuration read(Iterable<String> names, Function<String, Optional<String>> source) {
-        List<String> complaints = new ArrayList<>();
-        names.forEach(name -> Settings.mistake(name).ifPresent(complaints::add));
+        List<String> errors = new ArrayList<>();
+        names.forEach(name -> Settings.mistake(name).ifPresent(errors::add));
         Map<Setting<?>, Object> values = new HashMap<>();
         Set<Setting<?>> given = new HashSet<>();
         for (Setting<?> setting : Settings.all()) {
@@ -47,14 +47,14 @@ public final class Configuration {
                         setting.parse(
                                 text.isPresent() ? ValueText.resolve(text.get(), source) : setting.defaultText()));
             } catch (IllegalArgumentException e) {
-                complaints.add("%s=%s %s (expected: %s, %s)"
+                errors.add("%s=%s %s (expected: %s, %s)"
                         .formatted(setting.key(), text.orElse(""), e.getMessage(), setting.type(), setting.bounds()));
             }
         }
-        if (!complaints.isEmpty()) {
+        if (!errors.isEmpty()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    String.join("; ", complaints) + "; see docs/reference/configuration.md");
+                    String.join("; ", errors) + "; see docs/reference/configuration.md");
         }
         return new Configuration(values, given);
     }

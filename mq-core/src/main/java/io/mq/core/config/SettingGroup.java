@@ -71,7 +71,7 @@ final class SettingGroup {
     }
 
     Setting<Long> bytes(String key, String defaultText, long min, long max, String meaning) {
-        return add(key, "bytes", defaultText, shown(min) + " to " + shown(max), meaning, Parsers.bytes(min, max));
+        return add(key, "bytes", defaultText, formatBytes(min) + " to " + formatBytes(max), meaning, Parsers.bytes(min, max));
     }
 
     Setting<Duration> duration(String key, String defaultText, Duration min, Duration max, String meaning) {
@@ -84,7 +84,7 @@ final class SettingGroup {
                 Parsers.duration(min, max));
     }
 
-    private static String shown(long bytes) {
+    private static String formatBytes(long bytes) {
         if (bytes >= GIB && bytes % GIB == 0) {
             return bytes / GIB + "GiB";
         }

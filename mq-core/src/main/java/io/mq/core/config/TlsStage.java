@@ -19,7 +19,7 @@ public enum TlsStage {
         return this != ACCEPT;
     }
 
-    public boolean takesPlain() {
+    public boolean acceptsPlaintext() {
         return this != REQUIRE;
     }
 

@@ -62,7 +62,7 @@ public final class BatchCache {
     /** The heap overhead of one cached piece. */
     private static final int PIECE_HEAP_BYTES = 200;
 
-    private final SliceDecryptor opener;
+    private final SliceDecryptor decryptor;
     private final MemoryAccount account;
     private final Object splittingLock = new Object();
 
@@ -95,8 +95,8 @@ public final class BatchCache {
     }
 
     /** @param account the memory account whose limit is the cache size */
-    public BatchCache(SliceDecryptor opener, MemoryAccount account) {
-        this.opener = opener;
+    public BatchCache(SliceDecryptor decryptor, MemoryAccount account) {
+        this.decryptor = decryptor;
         this.account = account;
     }
 
@@ -182,7 +182,7 @@ public final class BatchCache {
 
     /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
     private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
-        RecordBatch batch = opener.decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
+        RecordBatch batch = decryptor.decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
                 .batches()
                 .get(0);
         List<ByteBuffer> records;
@@ -204,7 +204,7 @@ public final class BatchCache {
                 }
                 RecordBatch piece = BatchBuilder.partOf(batch, from, run, Compression.NONE);
                 if (!isTooLarge) {
-                    keep(tier, new Piece(new Place(wanted.log(), piece.baseOffset()), batch.baseOffset(), piece));
+                    addToCache(tier, new Piece(new Place(wanted.log(), piece.baseOffset()), batch.baseOffset(), piece));
                 }
                 first = first == null ? piece : first;
                 distance += piece.sizeInBytes();
@@ -236,7 +236,7 @@ public final class BatchCache {
         return account.limit() / tiers.size();
     }
 
-    private synchronized void keep(Tier tier, Piece piece) {
+    private synchronized void addToCache(Tier tier, Piece piece) {
         if (pieces.putIfAbsent(piece.first, piece) != null) {
             return;
         }

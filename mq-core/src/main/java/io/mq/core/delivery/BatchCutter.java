@@ -55,9 +55,9 @@ public final class BatchCutter {
      *
      * @param slice the remaining batches, possibly none
      * @param nextOffset the offset at which to continue after the whole slice has been sent
-     * @param isSifted true if the records were checked one by one, false if the batches were passed through unchanged
+     * @param isFiltered true if the records were checked one by one, false if the batches were passed through unchanged
      */
-    public record Cut(LogSlice slice, long nextOffset, boolean isSifted) {}
+    public record Cut(LogSlice slice, long nextOffset, boolean isFiltered) {}
 
     /** @param bytesMax the maximum size of the result, unless its first batch is larger */
     public BatchCutter(
@@ -75,14 +75,14 @@ public final class BatchCutter {
         this.batchesMax = batchesMax;
     }
 
-    /** @param opened the decrypted batches to filter; must not be empty */
-    public Cut cut(LogSlice opened, long fromOffset) {
-        LogSlice untouched = deliveryFilter.isFine() ? opened.first(0) : withoutTtlAtStart(opened);
+    /** @param decrypted the decrypted batches to filter; must not be empty */
+    public Cut cut(LogSlice decrypted, long fromOffset) {
+        LogSlice untouched = deliveryFilter.hasFilterOrTopicTtl() ? decrypted.first(0) : withoutTtlAtStart(decrypted);
         if (!untouched.isEmpty()) {
             return new Cut(untouched, untouched.nextOffset(), false);
         }
         long next = fromOffset;
-        for (RecordBatch batch : opened.batches()) {
+        for (RecordBatch batch : decrypted.batches()) {
             if (!applyFilter(batch, next)) {
                 next = Math.max(next, kept.get(kept.size() - 1).nextOffset());
                 break;
@@ -94,7 +94,7 @@ public final class BatchCutter {
         }
         ByteBuffer bytes = ByteBuffer.allocate(keptBytes);
         kept.forEach(batch -> bytes.put(batch.bytes()));
-        return new Cut(opened.opened(kept, bytes.flip()), next, true);
+        return new Cut(decrypted.withDecrypted(kept, bytes.flip()), next, true);
     }
 
     /**
@@ -134,7 +134,7 @@ public final class BatchCutter {
     private boolean applyFilter(RecordBatch batch, long fromOffset) {
         // Do not scan the first batch for TTL headers again. If that scan is needed, cut() has already done it.
         boolean isFirst = examinedBytes == 0;
-        if (!deliveryFilter.isFine() && !isFirst && isWithoutTtl(batch)) {
+        if (!deliveryFilter.hasFilterOrTopicTtl() && !isFirst && isWithoutTtl(batch)) {
             return tryKeep(batch);
         }
         if (deliveryFilter.hasExpired(batch)) {

@@ -37,7 +37,7 @@ final class ConsumerGroup {
 
         /**
          * Stores a new generation for a partition that is being assigned. The implementation must then call
-         * {@link #granted} or {@link #endUngranted}.
+         * {@link #granted} or {@link #assignmentFailed}.
          *
          * @param after the partition's previous generation, or 0 if unknown
          */
@@ -184,7 +184,7 @@ final class ConsumerGroup {
     }
 
     /** Ends all members because the group's start offsets could not be stored. The members must join again. */
-    void endUnbegun(BrokerException reason) {
+    void startOffsetsFailed(BrokerException reason) {
         beginning = 0;
         members.forEach(member -> member.subscription().endLater(reason));
     }
@@ -340,7 +340,7 @@ final class ConsumerGroup {
     }
 
     /** Ends a member whose assignment could not be stored. The member must join again. */
-    void endUngranted(Grant grant, BrokerException reason) {
+    void assignmentFailed(Grant grant, BrokerException reason) {
         if (grant.equals(granting.get(grant.partition()))) {
             grant.member().subscription().endLater(reason);
         }

@@ -166,7 +166,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         if (failure == null) {
             group.granted(grant, generation);
         } else {
-            group.endUngranted(grant, refusal("the assignment of partition " + grant.partition(), failure));
+            group.assignmentFailed(grant, refusal("the assignment of partition " + grant.partition(), failure));
         }
     }
 
@@ -175,7 +175,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         var unused = starts.begin(group.name(), group.topic(), start, partitions -> begun(group, partitions))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        endUnbegun(group, failure);
+                        startOffsetsFailed(group, failure);
                     }
                 });
     }
@@ -184,12 +184,12 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         group.begun(partitions);
     }
 
-    private synchronized void endUnbegun(ConsumerGroup group, Throwable failure) {
-        group.endUnbegun(refusal("the group's start offsets", failure));
+    private synchronized void startOffsetsFailed(ConsumerGroup group, Throwable failure) {
+        group.startOffsetsFailed(refusal("the group's start offsets", failure));
     }
 
     private static BrokerException refusal(String unstored, Throwable failure) {
-        return Failures.refusal(failure, unstored + " cannot be stored");
+        return Failures.toBrokerException(failure, unstored + " cannot be stored");
     }
 
     synchronized void topicChanged(Topic topic) {

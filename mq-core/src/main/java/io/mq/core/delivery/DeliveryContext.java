@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
  * @param clock the wall clock, used to compute the age of messages
  * @param nanoClock a monotonic clock
  * @param onReadFailed called when stored data cannot be read or fails its checksum
- * @param opener decrypts stored batches
+ * @param decryptor decrypts stored batches
  * @param batches the cache for readers that consume a few messages at a time
  * @param readBuffers reusable buffers for data that the subscriber does not retain
- * @param openedBuffers reusable output buffers for decryption, which needs a second buffer
+ * @param decryptionBuffers reusable output buffers for decryption, which needs a second buffer
  * @param activeSubscriptions the number of subscriptions that are scheduled or running
  */
 public record DeliveryContext(
@@ -32,10 +32,10 @@ public record DeliveryContext(
         LongSupplier nanoClock,
         DeliveryListener listener,
         Consumer<IOException> onReadFailed,
-        SliceDecryptor opener,
+        SliceDecryptor decryptor,
         BatchCache batches,
         ReadBuffers readBuffers,
-        ReadBuffers openedBuffers,
+        ReadBuffers decryptionBuffers,
         AtomicInteger activeSubscriptions) {
 
     public DeliveryContext(
@@ -45,7 +45,7 @@ public record DeliveryContext(
             LongSupplier nanoClock,
             DeliveryListener listener,
             Consumer<IOException> onReadFailed,
-            SliceDecryptor opener,
+            SliceDecryptor decryptor,
             MemoryAccount batchCache) {
         this(
                 executor,
@@ -54,8 +54,8 @@ public record DeliveryContext(
                 nanoClock,
                 listener,
                 onReadFailed,
-                opener,
-                new BatchCache(opener, batchCache),
+                decryptor,
+                new BatchCache(decryptor, batchCache),
                 new ReadBuffers(),
                 new ReadBuffers(),
                 new AtomicInteger());

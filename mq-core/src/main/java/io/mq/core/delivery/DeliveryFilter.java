@@ -45,7 +45,7 @@ public final class DeliveryFilter {
     }
 
     /** Returns whether every batch must be examined, because the group has a filter or the topic has a TTL. */
-    boolean isFine() {
+    boolean hasFilterOrTopicTtl() {
         return !filter.isAll() || ttlMillis != Expiry.NEVER;
     }
 

@@ -14,5 +14,5 @@ public interface DeliveryListener {
     void delivered(Topic topic, int messages, long bytes, long delayMillis);
 
     /** Called when malformed messages were skipped instead of being sent to a reader. */
-    default void passedOver(Topic topic, long messages) {}
+    default void skippedUnreadable(Topic topic, long messages) {}
 }

@@ -35,7 +35,7 @@ public final class FetchSession {
      * Completes when all start and stop requests so far have reached the subscription. Each new request is chained to
      * this future, which keeps the requests in order.
      */
-    private CompletableFuture<Void> orders = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> pendingRequests = CompletableFuture.completedFuture(null);
 
     /**
      * A request to start sending a partition.
@@ -74,13 +74,13 @@ public final class FetchSession {
     }
 
     /** Starts or restarts sending a partition. If the request fails, the subscription is ended. */
-    public void start(PartitionFetch order) {
-        orders = orders.thenCompose(
-                        before -> isAsKnown(order) ? CompletableFuture.<Void>completedFuture(null) : catchUp.get())
-                .thenRun(() -> open(order))
+    public void start(PartitionFetch fetch) {
+        pendingRequests = pendingRequests.thenCompose(
+                        before -> matchesLocalState(fetch) ? CompletableFuture.<Void>completedFuture(null) : catchUp.get())
+                .thenRun(() -> open(fetch))
                 .exceptionally(failure -> {
                     subscription.endLater(
-                            Failures.refusal(failure, "partition %d cannot be read".formatted(order.partition())));
+                            Failures.toBrokerException(failure, "partition %d cannot be read".formatted(fetch.partition())));
                     return null;
                 });
     }
@@ -90,28 +90,28 @@ public final class FetchSession {
      * node may merely lag behind the group coordinator. For example, it may not have applied the addition of the
      * partition yet, or a deletion of the group that reset the generations.
      */
-    private boolean isAsKnown(PartitionFetch order) {
-        Topic known = present();
-        return order.partition() >= 0 && order.partition() < known.partitions() && !isOutdated(known, order);
+    private boolean matchesLocalState(PartitionFetch fetch) {
+        Topic known = currentTopic();
+        return fetch.partition() >= 0 && fetch.partition() < known.partitions() && !isOutdated(known, fetch);
     }
 
-    private Topic present() {
+    private Topic currentTopic() {
         return state.topic(topic.id()).orElse(topic);
     }
 
-    private boolean isOutdated(Topic known, PartitionFetch order) {
-        return state.generation(group, known, order.partition()) > order.generation();
+    private boolean isOutdated(Topic known, PartitionFetch fetch) {
+        return state.generation(group, known, fetch.partition()) > fetch.generation();
     }
 
-    private void open(PartitionFetch order) {
-        Topic known = present();
-        PartitionId partition = Catalog.require(known, order.partition());
-        int itsShard = known.shardOf(order.partition());
+    private void open(PartitionFetch fetch) {
+        Topic known = currentTopic();
+        PartitionId partition = Catalog.require(known, fetch.partition());
+        int itsShard = known.shardOf(fetch.partition());
         if (shard.orElse(itsShard) != itsShard) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
                     "partition %d of topic '%s' is in shard %d; read it on a stream of that shard"
-                            .formatted(order.partition(), topic.name(), itsShard),
+                            .formatted(fetch.partition(), topic.name(), itsShard),
                     Map.of("field", "shard"));
         }
         subscription.assign(() -> state.log(partition)
@@ -120,12 +120,12 @@ public final class FetchSession {
                                 group,
                                 known,
                                 partition,
-                                order.generation(),
+                                fetch.generation(),
                                 log,
-                                order.offset(),
-                                new DeliveryAttempts(order.earlier()))
-                        .until(() -> isOutdated(known, order))
-                        .withSendListener(order.onSent()))
+                                fetch.offset(),
+                                new DeliveryAttempts(fetch.earlier()))
+                        .until(() -> isOutdated(known, fetch))
+                        .withSendListener(fetch.onSent()))
                 .orElse(null));
     }
 
@@ -135,6 +135,6 @@ public final class FetchSession {
      * @param onReleased runs when the subscriber has finished with the partition
      */
     public void stop(int partition, Runnable onReleased) {
-        orders = orders.thenRun(() -> subscription.revoke(topic.partition(partition), onReleased));
+        pendingRequests = pendingRequests.thenRun(() -> subscription.revoke(topic.partition(partition), onReleased));
     }
 }

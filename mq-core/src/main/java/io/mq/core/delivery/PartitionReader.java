@@ -63,7 +63,7 @@ final class PartitionReader implements SubscriberAssignment {
      * Whether the last read had to check its records one by one. If so, the next read goes through {@code BatchCache},
      * so that a large batch is not decompressed again for each read.
      */
-    private boolean isSifting;
+    private boolean isFiltering;
 
     PartitionReader(
             StateView state,
@@ -142,7 +142,7 @@ final class PartitionReader implements SubscriberAssignment {
     }
 
     /** Sets the action to run when messages are appended after this reader has reached the log end. */
-    void onGrowth(Runnable action) {
+    void onAppend(Runnable action) {
         waker = () -> {
             isWaiting = false;
             action.run();
@@ -177,9 +177,9 @@ final class PartitionReader implements SubscriberAssignment {
             DeliveryFilter deliveryFilter = deliveryFilter(context);
             int bytesMax = Math.min(
                     subscriber.readBytesMax(),
-                    deliveryFilter.isFine() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
+                    deliveryFilter.hasFilterOrTopicTtl() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
             boolean takesMessages = subscriber instanceof MessageSubscriber;
-            LogSlice slice = takesMessages || isSifting || deliveryFilter.isFine()
+            LogSlice slice = takesMessages || isFiltering || deliveryFilter.hasFilterOrTopicTtl()
                     ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
                     : log.read(cursor, bytesMax, buffers);
             return send(slice, deliveryFilter, subscriber, context);
@@ -201,7 +201,7 @@ final class PartitionReader implements SubscriberAssignment {
      */
     OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
         DeliveryFilter deliveryFilter = deliveryFilter(context);
-        if (deliveryFilter.isFine()) {
+        if (deliveryFilter.hasFilterOrTopicTtl()) {
             return OptionalInt.empty();
         }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
@@ -225,11 +225,11 @@ final class PartitionReader implements SubscriberAssignment {
         if (slice.isEmpty()) {
             return 0;
         }
-        LogSlice opened = context.opener().decrypt(partition, log, slice, buffers(subscriber, context.openedBuffers()));
+        LogSlice decrypted = context.decryptor().decrypt(partition, log, slice, buffers(subscriber, context.decryptionBuffers()));
         long from = cursor.nextOffset();
         long next = subscriber instanceof MessageSubscriber
-                ? offer(opened, from, deliveryFilter, subscriber, context).nextOffset()
-                : offerBatches(opened, deliveryFilter, subscriber, context);
+                ? offer(decrypted, from, deliveryFilter, subscriber, context).nextOffset()
+                : offerBatches(decrypted, deliveryFilter, subscriber, context);
         cursor.moveTo(next, slice, slice.bytesBefore(next));
         long unexpired = deliveryFilter.resumeAt(log, slice, next);
         if (unexpired > next) {
@@ -242,12 +242,12 @@ final class PartitionReader implements SubscriberAssignment {
 
     /** Filters the batches, offers them to the subscriber, and returns the offset at which to continue. */
     private long offerBatches(
-            LogSlice opened, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
+            LogSlice decrypted, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context) {
         long from = cursor.nextOffset();
         BatchCutter.Cut cut = new BatchCutter(
                         deliveryFilter, partition, log, attempts, subscriber.readBytesMax(), cutBatchesMax)
-                .cut(opened, from);
-        isSifting = cut.isSifted();
+                .cut(decrypted, from);
+        isFiltering = cut.isFiltered();
         if (cut.slice().isEmpty()) {
             return cut.nextOffset();
         }
@@ -262,7 +262,7 @@ final class PartitionReader implements SubscriberAssignment {
         PartitionSlice.Taken taken = subscriber.take(
                 new PartitionSlice(topic, partition, generation, from, slice, attempts, deliveryFilter));
         if (taken.unreadable() > 0) {
-            context.listener().passedOver(topic, taken.unreadable());
+            context.listener().skippedUnreadable(topic, taken.unreadable());
         }
         if (taken.messages() > 0) {
             long delayMillis = context.clock().millis() - slice.batches().get(0).appendTimeMillis();

@@ -50,11 +50,11 @@ public final class SliceDecryptor {
             return slice;
         }
         ByteBuffer bytes = buffers.apply(size);
-        List<RecordBatch> opened = new ArrayList<>(slice.batches().size());
+        List<RecordBatch> decrypted = new ArrayList<>(slice.batches().size());
         int bytesBefore = 0;
         for (RecordBatch batch : slice.batches()) {
             try {
-                opened.add(decrypt(partition, batch, bytes));
+                decrypted.add(decrypt(partition, batch, bytes));
             } catch (GeneralSecurityException e) {
                 throw log.damaged(
                         slice,
@@ -64,7 +64,7 @@ public final class SliceDecryptor {
             }
             bytesBefore += batch.sizeInBytes();
         }
-        return slice.opened(opened, bytes.flip());
+        return slice.withDecrypted(decrypted, bytes.flip());
     }
 
     private RecordBatch decrypt(PartitionId partition, RecordBatch batch, ByteBuffer target)

@@ -42,7 +42,7 @@ final class StickyAssignor {
             kept.forEach(partition -> owners.put(partition, member));
             counts.put(member, kept.size());
         }
-        dealOut(members, partitions, share, largerShares, owners, counts);
+        assignRemaining(members, partitions, share, largerShares, owners, counts);
         return owners;
     }
 
@@ -58,7 +58,7 @@ final class StickyAssignor {
         return held;
     }
 
-    private static <M> void dealOut(
+    private static <M> void assignRemaining(
             List<M> members,
             int partitions,
             int share,

@@ -26,7 +26,7 @@ public interface Subscriber {
      * Returns true if the subscriber is waiting for this node to free memory for outgoing messages. Such a wait is not
      * the client's fault, so it does not count as a stall. Thread-safe.
      */
-    default boolean isHeldUp() {
+    default boolean isWaitingForMemory() {
         return false;
     }
 

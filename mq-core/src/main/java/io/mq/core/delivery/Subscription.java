@@ -78,7 +78,7 @@ public final class Subscription {
     private final Map<PartitionId, PartitionReader> readers = new ConcurrentHashMap<>();
 
     /** The readers in round-robin order. This field and the next two are accessed only by this subscription's runs. */
-    private final List<PartitionReader> inTurn = new ArrayList<>();
+    private final List<PartitionReader> roundRobin = new ArrayList<>();
 
     /**
      * The list index of the reader that sends next. The index is kept between runs, so that a subscriber
@@ -128,7 +128,7 @@ public final class Subscription {
         hasEnded = true;
         readers.values().forEach(reader -> reader.stopWaiting(context.waiters()));
         readers.clear();
-        inTurn.clear();
+        roundRobin.clear();
         memory.resize(0);
         try {
             if (reason != null) {
@@ -146,7 +146,7 @@ public final class Subscription {
 
     private void stop(PartitionReader reader) {
         reader.stopWaiting(context.waiters());
-        inTurn.remove(reader);
+        roundRobin.remove(reader);
         turn = 0;
     }
 
@@ -168,15 +168,15 @@ public final class Subscription {
         try {
             PartitionReader reader = factory.open();
             if (reader != null) {
-                reader.onGrowth(this::signal);
+                reader.onAppend(this::signal);
                 PartitionReader replaced = readers.get(reader.partition());
                 if (replaced != null) {
                     stop(replaced);
                 }
-                memory.resize(inTurn.size() + 1);
+                memory.resize(roundRobin.size() + 1);
                 subscriber.assigned(reader);
                 readers.put(reader.partition(), reader);
-                inTurn.add(reader);
+                roundRobin.add(reader);
             }
         } catch (IOException e) {
             end(context.unreadable(e));
@@ -194,7 +194,7 @@ public final class Subscription {
                 return;
             }
             stop(revoked);
-            memory.resize(inTurn.size());
+            memory.resize(roundRobin.size());
             subscriber.revoked(revoked.topic(), partition, revoked.generation(), onReleased);
         });
     }
@@ -224,7 +224,7 @@ public final class Subscription {
             return 0;
         }
         boolean hasMessages = readers.values().stream().anyMatch(reader -> !reader.isAtEnd());
-        if (!hasMessages || subscriber.isHeldUp()) {
+        if (!hasMessages || subscriber.isWaitingForMemory()) {
             blockedSinceNanos.compareAndSet(since, now);
             return 0;
         }
@@ -254,21 +254,21 @@ public final class Subscription {
 
     private void schedule() {
         Optional<Executor> socket = subscriber.socket();
-        boolean isTaken = socket.isPresent() && controls.isEmpty() && isTaken(socket.get(), this::runOnSocket);
+        boolean isTaken = socket.isPresent() && controls.isEmpty() && trySubmit(socket.get(), this::runOnSocket);
         if (!isTaken) {
             scheduleInPool(() -> runInPool(true));
         }
     }
 
     private void scheduleInPool(Runnable task) {
-        if (!isTaken(context.executor(), task)) {
+        if (!trySubmit(context.executor(), task)) {
             // The pool rejects tasks only during shutdown. The task can be dropped, because the protocol layer notifies
             // the subscribers of the shutdown.
             LOG.log(Level.DEBUG, "A subscription was scheduled after shutdown");
         }
     }
 
-    private static boolean isTaken(Executor executor, Runnable run) {
+    private static boolean trySubmit(Executor executor, Runnable run) {
         try {
             executor.execute(run);
             return true;
@@ -304,7 +304,7 @@ public final class Subscription {
     /** Returns the number of unsent messages in all partitions, or 0 if the subscription has ended. */
     private long backlog() {
         long backlog = 0;
-        for (PartitionReader reader : inTurn) {
+        for (PartitionReader reader : roundRobin) {
             backlog += Math.max(0, reader.end() - reader.position());
         }
         return backlog;
@@ -360,12 +360,12 @@ public final class Subscription {
     private boolean send(int messagesMax, Sending sending) {
         int sent = 0;
         try {
-            for (int atEnd = 0; atEnd < inTurn.size(); turn = (turn + 1) % inTurn.size()) {
+            for (int atEnd = 0; atEnd < roundRobin.size(); turn = (turn + 1) % roundRobin.size()) {
                 if (!subscriber.isReady()) {
-                    noteBlocked(sent > 0);
+                    markBlocked(sent > 0);
                     return false;
                 }
-                PartitionReader reader = inTurn.get(turn);
+                PartitionReader reader = roundRobin.get(turn);
                 if (reader.reachedEnd(context.waiters())) {
                     atEnd++;
                     continue;
@@ -378,7 +378,7 @@ public final class Subscription {
                 atEnd = 0;
                 sent += some.getAsInt();
                 if (sent >= messagesMax || ReadPool.isAdmitted()) {
-                    turn = (turn + 1) % inTurn.size();
+                    turn = (turn + 1) % roundRobin.size();
                     blockedSinceNanos.set(READY);
                     return true;
                 }
@@ -394,7 +394,7 @@ public final class Subscription {
         return false;
     }
 
-    private void noteBlocked(boolean hasSent) {
+    private void markBlocked(boolean hasSent) {
         if (hasSent || blockedSinceNanos.get() == READY) {
             blockedSinceNanos.set(context.nanoTime());
         }

@@ -56,9 +56,9 @@ public final class Subscriptions {
     private final AtomicInteger assigning = new AtomicInteger();
 
     /** The error with which new subscriptions are rejected, or null while they are accepted. */
-    private volatile BrokerException closedFor;
+    private volatile BrokerException closeReason;
 
-    /** Completes when all subscriptions have ended after {@link #closedFor} was set. */
+    /** Completes when all subscriptions have ended after {@link #closeReason} was set. */
     private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
 
     /**
@@ -149,8 +149,8 @@ public final class Subscriptions {
     }
 
     private Optional<BrokerException> refusal(SubscribeRequest request) {
-        BrokerException forGood = closedFor;
-        return forGood == null ? admission.refusal(request) : Optional.of(forGood);
+        BrokerException closed = closeReason;
+        return closed == null ? admission.refusal(request) : Optional.of(closed);
     }
 
     private Subscription joinGroup(Topic topic, SubscribeRequest request, Subscriber subscriber) {
@@ -354,7 +354,7 @@ public final class Subscriptions {
 
     /** Ends all subscriptions with the given error, and rejects new subscriptions. */
     public void endAll(BrokerException reason) {
-        closedFor = reason;
+        closeReason = reason;
         live.keySet().forEach(subscription -> subscription.endLater(reason));
         completeIfAllEnded();
     }
@@ -363,7 +363,7 @@ public final class Subscriptions {
      * Ends the subscriptions that another node should now serve. Call this when coordinators or leaders may have
      * changed.
      */
-    public void endElsewhere() {
+    public void endRedirected() {
         live.forEach((subscription, reader) -> admission.refusal(reader.request).ifPresent(subscription::endLater));
     }
 
@@ -373,7 +373,7 @@ public final class Subscriptions {
     }
 
     private void completeIfAllEnded() {
-        if (closedFor != null && live.isEmpty()) {
+        if (closeReason != null && live.isEmpty()) {
             allEnded.complete(null);
         }
     }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class Keyring {
 
-    private final List<ConfiguredKey> given;
+    private final List<ConfiguredKey> configuredKeys;
     private final List<MasterKey> masterKeys;
     private final RandomGenerator random;
 
@@ -35,9 +35,9 @@ public final class Keyring {
     private record Unwrapped(int topicId, BatchCipher cipher) {}
 
     /** @param random the source of topic keys and nonces; must be cryptographically secure */
-    public Keyring(List<ConfiguredKey> given, RandomGenerator random) {
-        this.given = List.copyOf(given);
-        this.masterKeys = given.stream().map(ConfiguredKey::key).toList();
+    public Keyring(List<ConfiguredKey> configuredKeys, RandomGenerator random) {
+        this.configuredKeys = List.copyOf(configuredKeys);
+        this.masterKeys = configuredKeys.stream().map(ConfiguredKey::key).toList();
         this.random = random;
     }
 
@@ -47,26 +47,26 @@ public final class Keyring {
 
     /** Returns the id of the master key to use initially, or empty if encryption is not configured. */
     public Optional<Long> masterKeyId() {
-        return succession().stream().findFirst();
+        return rotationOrder().stream().findFirst();
     }
 
     /** Returns the master key ids in rotation order: the first non-spare key, followed by the spare keys. */
-    public List<Long> succession() {
+    public List<Long> rotationOrder() {
         return Stream.concat(
-                        given.stream().filter(each -> !each.isSpare()).limit(1),
-                        given.stream().filter(ConfiguredKey::isSpare))
+                        configuredKeys.stream().filter(each -> !each.isSpare()).limit(1),
+                        configuredKeys.stream().filter(ConfiguredKey::isSpare))
                 .map(each -> each.key().id())
                 .toList();
     }
 
     /**
      * Returns the master keys that may have been in use before the given key. These are all configured keys, except the
-     * given key and those that follow it in the {@linkplain #succession rotation order}.
+     * given key and those that follow it in the {@linkplain #rotationOrder rotation order}.
      */
     public List<ConfiguredKey> before(long masterKeyId) {
         List<Long> fromThere =
-                succession().stream().dropWhile(id -> id != masterKeyId).toList();
-        return given.stream()
+                rotationOrder().stream().dropWhile(id -> id != masterKeyId).toList();
+        return configuredKeys.stream()
                 .filter(each -> !fromThere.contains(each.key().id()))
                 .toList();
     }
@@ -147,7 +147,7 @@ public final class Keyring {
     }
 
     /** Removes a deleted topic's keys from the cache. */
-    public void forget(int topicId) {
+    public void evictTopic(int topicId) {
         unwrapped.values().removeIf(key -> key.topicId == topicId);
     }
 

@@ -23,7 +23,7 @@ public final class XaesGcm implements BatchCipher {
     private static final int TAG_BYTES = 16;
 
     /** The number of leading nonce bytes used for key derivation. The remaining bytes are the GCM nonce. */
-    private static final int DERIVED_FOR_BYTES = 12;
+    private static final int DERIVATION_NONCE_BYTES = 12;
 
     /** Cipher instances are cached per thread, because creating one costs more than encrypting a small batch. */
     private static final ThreadLocal<Ciphers> CIPHERS = ThreadLocal.withInitial(Ciphers::new);
@@ -90,7 +90,7 @@ public final class XaesGcm implements BatchCipher {
             int from = block * BLOCK_BYTES;
             blocks[from + 1] = (byte) (block + 1);
             blocks[from + 2] = 'X';
-            System.arraycopy(nonces, at, blocks, from + BLOCK_BYTES - DERIVED_FOR_BYTES, DERIVED_FOR_BYTES);
+            System.arraycopy(nonces, at, blocks, from + BLOCK_BYTES - DERIVATION_NONCE_BYTES, DERIVATION_NONCE_BYTES);
             for (int i = 0; i < BLOCK_BYTES; i++) {
                 blocks[from + i] ^= subkey[i];
             }
@@ -101,7 +101,7 @@ public final class XaesGcm implements BatchCipher {
     /** Returns a GCM cipher initialized for the nonce that starts at {@code nonces[at]}. */
     private Cipher gcm(int mode, byte[] nonces, int at, byte[] context) throws GeneralSecurityException {
         GCMParameterSpec rest = new GCMParameterSpec(
-                TAG_BYTES * Byte.SIZE, nonces, at + DERIVED_FOR_BYTES, NONCE_BYTES - DERIVED_FOR_BYTES);
+                TAG_BYTES * Byte.SIZE, nonces, at + DERIVATION_NONCE_BYTES, NONCE_BYTES - DERIVATION_NONCE_BYTES);
         Cipher gcm = CIPHERS.get().gcm;
         gcm.init(mode, derive(nonces, at), rest);
         gcm.updateAAD(context);

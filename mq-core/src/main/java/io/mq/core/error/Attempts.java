@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 public final class Attempts {
 
     private static final int MAX = 10;
-    private static final Duration BETWEEN = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private Attempts() {}
 
@@ -55,7 +55,7 @@ public final class Attempts {
                 return CompletableFuture.failedFuture(finalError.apply(failure));
             }
             Executor later =
-                    CompletableFuture.delayedExecutor(BETWEEN.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+                    CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
             return CompletableFuture.runAsync(() -> {}, later)
                     .thenCompose(waited -> next(attempt, isRetriable, finalError, left - 1));
         });

@@ -20,7 +20,7 @@ public final class Failures {
      *
      * @param what the operation that failed, used as the message prefix when wrapping
      */
-    public static BrokerException refusal(Throwable failure, String what) {
+    public static BrokerException toBrokerException(Throwable failure, String what) {
         Throwable cause = cause(failure);
         return cause instanceof BrokerException refusal
                 ? refusal

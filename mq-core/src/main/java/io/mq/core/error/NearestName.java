@@ -25,12 +25,12 @@ public final class NearestName {
     }
 
     private static int edits(String name, String known) {
-        int all = levenshtein(plain(name), plain(known));
+        int all = levenshtein(normalize(name), normalize(known));
         int point = known.indexOf('.');
         return point < 0 ? all : Math.min(all, 1 + edits(name, known.substring(point + 1)));
     }
 
-    private static String plain(String name) {
+    private static String normalize(String name) {
         return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
     }
 

@@ -20,12 +20,12 @@ public final class DiskFullException extends IOException {
      * Returns whether a write failed because the disk is full. The JDK has no exception type for ENOSPC or EDQUOT, so
      * this method looks for their English error messages. As a fallback for other locales, it checks the free space.
      */
-    public static boolean explains(Throwable failure, Path file) {
+    public static boolean isDiskFull(Throwable failure, Path file) {
         String text = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        return text.contains("no space left") || text.contains("quota exceeded") || hasNoRoom(file);
+        return text.contains("no space left") || text.contains("quota exceeded") || hasNoFreeSpace(file);
     }
 
-    private static boolean hasNoRoom(Path file) {
+    private static boolean hasNoFreeSpace(Path file) {
         try {
             FileStore store = Files.getFileStore(file.toAbsolutePath().getParent());
             return store.getUsableSpace() < store.getBlockSize();

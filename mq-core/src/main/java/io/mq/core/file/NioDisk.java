@@ -34,7 +34,7 @@ public final class NioDisk implements Disk {
     }
 
     /** Creates a disk that opens existing files read-only, for callers that may lack write permission. */
-    public static NioDisk reading() {
+    public static NioDisk readOnly() {
         return new NioDisk(Set.of(StandardOpenOption.READ));
     }
 
@@ -132,7 +132,7 @@ public final class NioDisk implements Disk {
     }
 
     private static IOException translated(Path file, IOException e) {
-        return DiskFullException.explains(e, file) ? new DiskFullException(file, e) : e;
+        return DiskFullException.isDiskFull(e, file) ? new DiskFullException(file, e) : e;
     }
 
     private record NioFile(Path path, FileChannel channel) implements DiskFile {

@@ -86,19 +86,19 @@ public final class FileJournal extends QueuedJournal {
         JournalFiles files =
                 JournalFiles.open(disk, directory, config.fileBytes(), nextIndex, housekeeping, salts, isRecycling);
         FileJournal journal = new FileJournal(config, stateMachine, listener, files, threads, nextIndex);
-        journal.startTaking();
+        journal.startThread();
         return journal;
     }
 
     @Override
-    void take() {
+    void processQueue() {
         while (true) {
             runViews();
             GroupCommit groupCommit =
                     queue.pollInto(new GroupCommit(config.groupCommitBytesMax(), config.placedBytesMin()));
             if (!groupCommit.isEmpty()) {
                 write(groupCommit);
-            } else if (queue.isThrough()) {
+            } else if (queue.isClosedAndEmpty()) {
                 return;
             } else if (!isRevealed && isHealthy()) {
                 queue.sleep(REVEAL_RETRY);
@@ -116,7 +116,7 @@ public final class FileJournal extends QueuedJournal {
     private void runViews() {
         while (queue.peek() instanceof View<?> next) {
             queue.poll();
-            next.look(LogPosition.of(nextIndex - 1));
+            next.run(LogPosition.of(nextIndex - 1));
         }
     }
 
@@ -131,7 +131,7 @@ public final class FileJournal extends QueuedJournal {
         }
         List<Runnable> completions;
         try {
-            if (!files.ensureRoomFor(groupCommit.blockBytes(), nextIndex)) {
+            if (!files.ensureSpaceFor(groupCommit.blockBytes(), nextIndex)) {
                 fail(groupCommit, JournalErrors.diskFull(config.fileBytes()));
                 return;
             }
@@ -140,10 +140,10 @@ public final class FileJournal extends QueuedJournal {
             isRevealed = stateMachine.reveal();
         } catch (IOException | RuntimeException | Error e) {
             stop(e);
-            fail(groupCommit, JournalErrors.inDoubt(e));
+            fail(groupCommit, JournalErrors.outcomeUnknown(e));
             return;
         }
-        queue.settle(groupCommit);
+        queue.releaseCapacity(groupCommit);
         completions.forEach(Runnable::run);
     }
 
@@ -190,7 +190,7 @@ public final class FileJournal extends QueuedJournal {
     /** Writes the block buffer to the current journal file and fsyncs the file. */
     private void persist(GroupCommit groupCommit, long placedBytes, long placeNanos) throws IOException {
         JournalFile file = files.current();
-        JournalBlock.seal(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, groupCommit.size());
+        JournalBlock.finish(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, groupCommit.size());
         int size = blockBuffer.flip().remaining();
         file.append(blockBuffer);
         long start = System.nanoTime();
@@ -215,7 +215,7 @@ public final class FileJournal extends QueuedJournal {
     }
 
     private void fail(GroupCommit groupCommit, BrokerException answer) {
-        queue.settle(groupCommit);
+        queue.releaseCapacity(groupCommit);
         groupCommit.refuse(answer);
     }
 

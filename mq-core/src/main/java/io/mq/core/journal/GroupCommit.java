@@ -34,7 +34,7 @@ final class GroupCommit {
 
     /** Adds a command to this group commit. Returns false if the command must wait for the next group commit. */
     boolean add(Entry<?> next) {
-        if (!entries.isEmpty() && !isJoinedBy(next)) {
+        if (!entries.isEmpty() && !canAdd(next)) {
             return false;
         }
         entries.add(next);
@@ -43,7 +43,7 @@ final class GroupCommit {
         return true;
     }
 
-    private boolean isJoinedBy(Entry<?> next) {
+    private boolean canAdd(Entry<?> next) {
         if (bytes + JournalBlock.sizeOf(next.size()) > bytesMax) {
             return false;
         }

@@ -60,7 +60,7 @@ final class JournalBlock {
         return (size + 7) & ~7;
     }
 
-    /** Starts a block by reserving space for its header. Call {@link #add} for each command, and then {@link #seal}. */
+    /** Starts a block by reserving space for its header. Call {@link #add} for each command, and then {@link #finish}. */
     static void begin(ByteBuffer target) {
         target.position(target.position() + HEADER_BYTES);
     }
@@ -73,7 +73,7 @@ final class JournalBlock {
     }
 
     /** Fills in the header of the block that spans from {@code at} to the buffer's position, and pads the block. */
-    static void seal(ByteBuffer target, int at, long salt, long firstIndex, int kind, int count) {
+    static void finish(ByteBuffer target, int at, long salt, long firstIndex, int kind, int count) {
         int end = target.position();
         target.putInt(at, MAGIC);
         target.putLong(at + SALT_AT, salt);
@@ -92,14 +92,14 @@ final class JournalBlock {
     static ByteBuffer mark(long salt, long nextIndex, int kind) {
         ByteBuffer block = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         begin(block);
-        seal(block, 0, salt, nextIndex, kind, 0);
+        finish(block, 0, salt, nextIndex, kind, 0);
         return block.flip();
     }
 
     /**
      * Returns whether a block's magic number and the given salt are found at a position. Does not verify the checksum.
      */
-    static boolean isClaimedAt(ByteBuffer buffer, int at, long salt) {
+    static boolean hasMagicAndSaltAt(ByteBuffer buffer, int at, long salt) {
         return buffer.getInt(at) == MAGIC && buffer.getLong(at + SALT_AT) == salt;
     }
 
@@ -116,7 +116,7 @@ final class JournalBlock {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.readFully(header, at);
         int length = header.getInt(LENGTH_AT);
-        if (!isClaimedAt(header, 0, salt) || length < 0 || length > end - at - HEADER_BYTES) {
+        if (!hasMagicAndSaltAt(header, 0, salt) || length < 0 || length > end - at - HEADER_BYTES) {
             return null;
         }
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + length).order(ByteOrder.LITTLE_ENDIAN);
@@ -133,7 +133,7 @@ final class JournalBlock {
      */
     static JournalBlock parse(ByteBuffer bytes, long salt) {
         boolean isIntact = bytes.limit() >= HEADER_BYTES
-                && isClaimedAt(bytes, 0, salt)
+                && hasMagicAndSaltAt(bytes, 0, salt)
                 && bytes.getInt(LENGTH_AT) == bytes.limit() - HEADER_BYTES
                 && bytes.getInt(CRC_AT) == crcOf(bytes, 0, bytes.limit());
         return isIntact ? new JournalBlock(bytes) : null;

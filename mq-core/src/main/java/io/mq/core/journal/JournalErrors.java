@@ -52,7 +52,7 @@ final class JournalErrors {
                 cause);
     }
 
-    static BrokerException inDoubt(Throwable cause) {
+    static BrokerException outcomeUnknown(Throwable cause) {
         return BrokerException.caused(
                 Reason.OUTCOME_UNKNOWN,
                 "the request may or may not have been committed (%s); retry it, with the same producer sequence number if duplicates must be avoided"

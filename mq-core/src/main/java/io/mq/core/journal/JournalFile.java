@@ -117,7 +117,7 @@ final class JournalFile implements Closeable {
     }
 
     /** Returns whether the file has space for a block of this size plus the end marker. */
-    boolean hasRoomFor(int blockBytes) {
+    boolean hasSpaceFor(int blockBytes) {
         return position + blockBytes + JournalBlock.HEADER_BYTES <= capacity;
     }
 

@@ -41,7 +41,7 @@ final class JournalFiles implements Closeable {
      * be discarded, because recovery would find no block from which to read the last command index. Guarded by
      * {@code this}.
      */
-    private boolean isCurrentProven;
+    private boolean hasDurableBlock;
 
     /** The file being written. Used only by the writer thread. */
     private JournalFile current;
@@ -92,7 +92,7 @@ final class JournalFiles implements Closeable {
             directory.deleteSpares();
         }
         JournalFiles files = new JournalFiles(directory, housekeeping, current, nextIndex - 1);
-        files.isCurrentProven = true;
+        files.hasDurableBlock = true;
         files.prepareNext();
         return files;
     }
@@ -106,8 +106,8 @@ final class JournalFiles implements Closeable {
      *
      * @return false if a new file is needed but the disk is full; nothing has changed in that case
      */
-    boolean ensureRoomFor(int blockBytes, long nextIndex) throws IOException {
-        if (current.hasRoomFor(blockBytes)) {
+    boolean ensureSpaceFor(int blockBytes, long nextIndex) throws IOException {
+        if (current.hasSpaceFor(blockBytes)) {
             return true;
         }
         Optional<JournalFile> next = takePrepared();
@@ -119,7 +119,7 @@ final class JournalFiles implements Closeable {
         current.close();
         synchronized (this) {
             full.add(new FullFile(current.path(), lastIndex));
-            isCurrentProven = false;
+            hasDurableBlock = false;
         }
         current = next.get();
         current.append(JournalBlock.mark(current.salt(), nextIndex, JournalBlock.START));
@@ -136,7 +136,7 @@ final class JournalFiles implements Closeable {
         lastIndex = index;
         bytesWritten.addAndGet(bytes);
         synchronized (this) {
-            isCurrentProven = true;
+            hasDurableBlock = true;
         }
     }
 
@@ -183,7 +183,7 @@ final class JournalFiles implements Closeable {
 
     private synchronized FullFile pollReleased(long throughIndex) {
         FullFile oldest = full.peek();
-        boolean isReleased = oldest != null && oldest.lastIndex <= throughIndex && (full.size() > 1 || isCurrentProven);
+        boolean isReleased = oldest != null && oldest.lastIndex <= throughIndex && (full.size() > 1 || hasDurableBlock);
         return isReleased ? full.poll() : null;
     }
 

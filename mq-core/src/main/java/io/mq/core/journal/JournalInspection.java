@@ -60,7 +60,7 @@ public final class JournalInspection {
             JournalBlock block = JournalBlock.read(file, at, end, salt);
             if (block == null) {
                 gapAt = gapAt < 0 ? at : gapAt;
-                at = JournalReplay.nextClaim(file, at + 8, end, salt);
+                at = JournalReplay.nextBlockCandidate(file, at + 8, end, salt);
                 continue;
             }
             if (gapAt >= 0 && damage.isEmpty()) {

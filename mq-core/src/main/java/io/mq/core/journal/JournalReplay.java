@@ -78,11 +78,11 @@ public final class JournalReplay {
      */
     public static void check(Disk disk, Path directory, long appliedIndex, Consumer<Command<?>> seen)
             throws IOException {
-        run(disk, directory, appliedIndex, new Unmoved(seen));
+        run(disk, directory, appliedIndex, new DryRunStateMachine(seen));
     }
 
     /** A state machine for the dry run, which passes each command to a callback instead of applying it. */
-    private record Unmoved(Consumer<Command<?>> seen) implements StateMachine {
+    private record DryRunStateMachine(Consumer<Command<?>> seen) implements StateMachine {
 
         @Override
         public <R> R apply(long index, Command<R> command) {
@@ -142,7 +142,7 @@ public final class JournalReplay {
             JournalBlock block = JournalBlock.read(file, at, end, salt);
             if (block == null) {
                 gap = gap == null ? new Place(path, at) : gap;
-                at = nextClaim(file, at + 8, end, salt);
+                at = nextBlockCandidate(file, at + 8, end, salt);
                 continue;
             }
             apply(path, at, block);
@@ -188,14 +188,14 @@ public final class JournalReplay {
     }
 
     /** Returns the next file position that holds a block's magic number and the given salt, or -1 if there is none. */
-    static long nextClaim(DiskFile file, long from, long end, long salt) throws IOException {
+    static long nextBlockCandidate(DiskFile file, long from, long end, long salt) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(SCAN_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (long at = from; at + JournalBlock.HEADER_BYTES <= end; ) {
             window.clear();
             int read = file.readFully(window, at);
             int last = read - JournalBlock.HEADER_BYTES;
             for (int i = 0; i <= last; i += 8) {
-                if (JournalBlock.isClaimedAt(window, i, salt)) {
+                if (JournalBlock.hasMagicAndSaltAt(window, i, salt)) {
                     return at + i;
                 }
             }

@@ -19,22 +19,22 @@ public final class Proposal {
 
     private final GroupCommit groupCommit;
     private final ByteBuffer entry;
-    private final Runnable onSettled;
-    private final Runnable onAnswered;
+    private final Runnable beforeCompletion;
+    private final Runnable afterCompletion;
     private final long proposedNanos = System.nanoTime();
-    private final AtomicBoolean isSettled = new AtomicBoolean();
+    private final AtomicBoolean isCompleted = new AtomicBoolean();
 
     /**
      * Creates a proposal and encodes its entry.
      *
-     * @param onSettled runs once, before the commands' futures are completed
-     * @param onAnswered runs once, after the commands' futures are completed
+     * @param beforeCompletion runs once, before the commands' futures are completed
+     * @param afterCompletion runs once, after the commands' futures are completed
      */
-    Proposal(GroupCommit groupCommit, Runnable onSettled, Runnable onAnswered) {
+    Proposal(GroupCommit groupCommit, Runnable beforeCompletion, Runnable afterCompletion) {
         this.groupCommit = groupCommit;
         this.entry = encode(groupCommit);
-        this.onSettled = onSettled;
-        this.onAnswered = onAnswered;
+        this.beforeCompletion = beforeCompletion;
+        this.afterCompletion = afterCompletion;
     }
 
     /** Encodes the commands as a {@link JournalBlock}, whose checksum lets the other nodes verify the entry. */
@@ -43,7 +43,7 @@ public final class Proposal {
         JournalBlock.begin(entry);
         groupCommit.entries().forEach(each -> JournalBlock.add(entry, each.command()));
         int size = entry.position();
-        JournalBlock.seal(entry, 0, 0, 0, JournalBlock.COMMANDS, groupCommit.size());
+        JournalBlock.finish(entry, 0, 0, 0, JournalBlock.COMMANDS, groupCommit.size());
         return entry.flip().limit(size).asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -73,12 +73,12 @@ public final class Proposal {
 
     /** Fails the commands' futures. Use this only if the entry is certain never to be committed. */
     public void refuse(BrokerException answer) {
-        settle(() -> groupCommit.refuse(answer));
+        complete(() -> groupCommit.refuse(answer));
     }
 
     /** Fails the commands' futures with {@code OUTCOME_UNKNOWN}, because the entry may or may not be committed. */
-    public void doubt(Throwable cause) {
-        settle(() -> groupCommit.refuse(JournalErrors.inDoubt(cause)));
+    public void failWithUnknownOutcome(Throwable cause) {
+        complete(() -> groupCommit.refuse(JournalErrors.outcomeUnknown(cause)));
     }
 
     /** Applies the commands, and returns the actions that complete their futures. */
@@ -87,13 +87,13 @@ public final class Proposal {
     }
 
     /** Runs the action that completes the futures, unless this proposal has already been completed. */
-    void settle(Runnable answers) {
-        if (isSettled.compareAndSet(false, true)) {
-            onSettled.run();
+    void complete(Runnable completions) {
+        if (isCompleted.compareAndSet(false, true)) {
+            beforeCompletion.run();
             try {
-                answers.run();
+                completions.run();
             } finally {
-                onAnswered.run();
+                afterCompletion.run();
             }
         }
     }

@@ -22,24 +22,24 @@ public abstract class QueuedJournal implements Journal {
     final WorkQueue queue;
     final StateMachine stateMachine;
 
-    private final Thread taking;
+    private final Thread journalThread;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** @param threads creates the journal thread, which must never be interrupted */
     QueuedJournal(WorkQueue queue, StateMachine stateMachine, ThreadFactory threads) {
         this.queue = queue;
         this.stateMachine = stateMachine;
-        this.taking = threads.newThread(this::run);
+        this.journalThread = threads.newThread(this::run);
     }
 
     /** Starts the journal thread. Call this once, after the subclass is fully initialized. */
-    final void startTaking() {
-        taking.start();
+    final void startThread() {
+        journalThread.start();
     }
 
     private void run() {
         try {
-            take();
+            processQueue();
         } catch (RuntimeException | Error e) {
             stop(e);
             throw e;
@@ -51,9 +51,9 @@ public abstract class QueuedJournal implements Journal {
 
     /**
      * The main loop of the journal thread. Processes the queue until the queue is
-     * {@linkplain WorkQueue#isThrough closed and empty}.
+     * {@linkplain WorkQueue#isClosedAndEmpty closed and empty}.
      */
-    abstract void take();
+    abstract void processQueue();
 
     /** Marks the journal as failed, so that it refuses all further commands. May be called by any thread. */
     abstract void stop(Throwable cause);

@@ -41,7 +41,7 @@ public final class RaftJournal extends QueuedJournal {
 
     private final RaftJournalConfig config;
     private final JournalListener listener;
-    private final Semaphore mayBeInFlight;
+    private final Semaphore inFlightPermits;
     private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesWritten = new AtomicLong();
 
@@ -67,7 +67,7 @@ public final class RaftJournal extends QueuedJournal {
         this.config = config;
         this.applied = applied;
         this.listener = listener;
-        this.mayBeInFlight = new Semaphore(config.entriesInFlightMax());
+        this.inFlightPermits = new Semaphore(config.entriesInFlightMax());
     }
 
     /**
@@ -85,7 +85,7 @@ public final class RaftJournal extends QueuedJournal {
             throws IOException {
         RaftJournal journal = new RaftJournal(config, applied, stateMachine, listener, threads);
         journal.log = opener.open(journal.new Applier());
-        journal.startTaking();
+        journal.startThread();
         return journal;
     }
 
@@ -98,27 +98,27 @@ public final class RaftJournal extends QueuedJournal {
     // Methods that run on the proposer thread.
 
     @Override
-    void take() {
+    void processQueue() {
         while (true) {
             if (queue.peek() instanceof View<?> next) {
                 queue.poll();
                 view(next);
                 continue;
             }
-            mayBeInFlight.acquireUninterruptibly();
+            inFlightPermits.acquireUninterruptibly();
             GroupCommit groupCommit = queue.pollInto(new GroupCommit(config.entryBytesMax(), Integer.MAX_VALUE));
             if (!groupCommit.isEmpty()) {
                 propose(groupCommit);
                 continue;
             }
-            mayBeInFlight.release();
-            if (queue.isThrough()) {
+            inFlightPermits.release();
+            if (queue.isClosedAndEmpty()) {
                 awaitNoneInFlight();
                 return;
             }
             if (isHealthy() && !isRevealed()) {
                 queue.sleep(REVEAL_RETRY);
-                revealAgain();
+                retryReveal();
             } else {
                 queue.sleep(null);
             }
@@ -128,42 +128,42 @@ public final class RaftJournal extends QueuedJournal {
     private void view(View<?> next) {
         awaitNoneInFlight();
         synchronized (stateLock) {
-            next.look(applied);
+            next.run(applied);
         }
     }
 
     private void awaitNoneInFlight() {
-        mayBeInFlight.acquireUninterruptibly(config.entriesInFlightMax());
-        mayBeInFlight.release(config.entriesInFlightMax());
+        inFlightPermits.acquireUninterruptibly(config.entriesInFlightMax());
+        inFlightPermits.release(config.entriesInFlightMax());
     }
 
     /**
-     * Proposes a group of commands as one entry. The caller must hold a permit of {@link #mayBeInFlight}. The permit is
+     * Proposes a group of commands as one entry. The caller must hold a permit of {@link #inFlightPermits}. The permit is
      * released when the proposal completes, whatever the outcome.
      */
     private void propose(GroupCommit groupCommit) {
         Throwable failure = queue.failure();
         if (failure != null) {
-            queue.settle(groupCommit);
-            mayBeInFlight.release();
+            queue.releaseCapacity(groupCommit);
+            inFlightPermits.release();
             groupCommit.refuse(JournalErrors.failed(failure));
             return;
         }
         Proposal[] self = new Proposal[1];
         Runnable onSettled = () -> {
             inFlight.remove(self[0]);
-            queue.settle(groupCommit);
+            queue.releaseCapacity(groupCommit);
         };
         // Release the in-flight permit only after the commands' futures have completed, so that awaitNoneInFlight()
         // cannot return while a caller is still waiting for its result.
-        Proposal proposal = new Proposal(groupCommit, onSettled, mayBeInFlight::release);
+        Proposal proposal = new Proposal(groupCommit, onSettled, inFlightPermits::release);
         self[0] = proposal;
         inFlight.add(proposal);
         log.propose(proposal);
         if (!isHealthy()) {
             // The journal has failed concurrently. stop() fails all proposals in inFlight, but it may have run before
             // this proposal was added, so fail the proposal here as well.
-            proposal.doubt(queue.failure());
+            proposal.failWithUnknownOutcome(queue.failure());
         }
     }
 
@@ -173,7 +173,7 @@ public final class RaftJournal extends QueuedJournal {
         }
     }
 
-    private void revealAgain() {
+    private void retryReveal() {
         synchronized (stateLock) {
             try {
                 reveal();
@@ -205,7 +205,7 @@ public final class RaftJournal extends QueuedJournal {
                     throw new IllegalStateException(
                             "entry %d of the log is damaged: its checksum does not match".formatted(position.index()));
                 }
-                block.forEachCommand((command, number) -> applyUnanswered(position, command));
+                block.forEachCommand((command, number) -> applyIgnoringResult(position, command));
                 listener.entryApplied(Math.toIntExact(block.nextIndex() - block.firstIndex()), entry.remaining());
                 return List.of();
             });
@@ -222,7 +222,7 @@ public final class RaftJournal extends QueuedJournal {
                     .flip();
         }
 
-        private void applyUnanswered(LogPosition position, Command<?> command) {
+        private void applyIgnoringResult(LogPosition position, Command<?> command) {
             try {
                 stateMachine.apply(position.index(), command);
             } catch (BrokerException refused) {
@@ -236,16 +236,16 @@ public final class RaftJournal extends QueuedJournal {
             try {
                 completions = applyToState(position, own.entry(), () -> own.apply(stateMachine, position.index()));
             } catch (RuntimeException | Error e) {
-                own.doubt(e);
+                own.failWithUnknownOutcome(e);
                 throw e;
             }
             if (completions.isEmpty()) {
-                own.doubt(new IllegalStateException("an installed snapshot already contains the entry"));
+                own.failWithUnknownOutcome(new IllegalStateException("an installed snapshot already contains the entry"));
             } else {
                 listener.entryApplied(own.commands(), own.size());
                 listener.entryCommitted(own.ageNanos());
             }
-            own.settle(() -> completions.forEach(Runnable::run));
+            own.complete(() -> completions.forEach(Runnable::run));
         }
 
         private List<Runnable> applyToState(
@@ -295,7 +295,7 @@ public final class RaftJournal extends QueuedJournal {
             }
             // The snapshot may already contain the commands of in-flight proposals. This node would never apply those
             // commands, so their futures would never complete. Fail all in-flight proposals with an unknown outcome.
-            inFlight.forEach(proposal -> proposal.doubt(new IllegalStateException("a snapshot was installed")));
+            inFlight.forEach(proposal -> proposal.failWithUnknownOutcome(new IllegalStateException("a snapshot was installed")));
             return position;
         }
 
@@ -319,7 +319,7 @@ public final class RaftJournal extends QueuedJournal {
             queue.fail(cause);
         }
         log.leave();
-        inFlight.forEach(proposal -> proposal.doubt(cause));
+        inFlight.forEach(proposal -> proposal.failWithUnknownOutcome(cause));
     }
 
     @Override

@@ -68,7 +68,7 @@ public interface RaftLog extends Closeable {
 
     /**
      * Submits a proposal for commit. The proposal is eventually applied, {@linkplain Proposal#refuse refused}, or
-     * failed with an {@linkplain Proposal#doubt unknown outcome}.
+     * failed with an {@linkplain Proposal#failWithUnknownOutcome unknown outcome}.
      */
     void propose(Proposal proposal);
 

@@ -8,7 +8,7 @@ import java.util.function.Function;
 /** A queued function that reads the state between two group commits, with the future that receives its result. */
 record View<T>(Function<LogPosition, T> view, CompletableFuture<T> future) implements Work {
 
-    void look(LogPosition applied) {
+    void run(LogPosition applied) {
         try {
             future.complete(view.apply(applied));
         } catch (RuntimeException | Error e) {

@@ -23,13 +23,13 @@ final class WorkQueue {
     private final int queueBytesMax;
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
 
-    /** The total size of the commands that have been submitted but have not {@linkplain #settle completed}. */
+    /** The total size of the commands that have been submitted but have not {@linkplain #releaseCapacity completed}. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
     /**
      * The journal thread while it is parked or about to park, and otherwise null. A thread that adds work unparks it.
      */
-    private volatile Thread sleeper;
+    private volatile Thread parkedThread;
 
     /** Whether new commands are refused. */
     private volatile boolean isDraining;
@@ -85,7 +85,7 @@ final class WorkQueue {
     }
 
     private void wake() {
-        Thread sleeping = sleeper;
+        Thread sleeping = parkedThread;
         if (sleeping != null) {
             LockSupport.unpark(sleeping);
         }
@@ -123,7 +123,7 @@ final class WorkQueue {
     }
 
     /** Frees the queue capacity that was used by the commands of a completed group commit. */
-    void settle(GroupCommit groupCommit) {
+    void releaseCapacity(GroupCommit groupCommit) {
         queuedBytes.addAndGet(-groupCommit.commandBytes());
     }
 
@@ -147,13 +147,13 @@ final class WorkQueue {
     }
 
     /** Returns whether the queue is closed and empty. */
-    boolean isThrough() {
+    boolean isClosedAndEmpty() {
         return isClosing && queue.isEmpty();
     }
 
     /** Parks until work arrives, the queue is closed or the timeout expires. A null timeout means no time limit. */
     void sleep(Duration timeout) {
-        sleeper = Thread.currentThread();
+        parkedThread = Thread.currentThread();
         if (queue.isEmpty() && !isClosing) {
             if (timeout == null) {
                 LockSupport.park(this);
@@ -161,7 +161,7 @@ final class WorkQueue {
                 LockSupport.parkNanos(this, timeout.toNanos());
             }
         }
-        sleeper = null;
+        parkedThread = null;
     }
 
     /** Called by the journal thread as it exits. Fails all work that is still queued or is added later. */

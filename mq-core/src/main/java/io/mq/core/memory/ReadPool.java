@@ -43,27 +43,27 @@ public final class ReadPool extends ThreadPoolExecutor {
     private final class Task {
 
         /** Null until the task reads a large batch. */
-        private MemoryAccount.Reservation room;
+        private MemoryAccount.Reservation reservation;
 
-        private long roomBytes;
+        private long reservedBytes;
 
         void admit(long bytes) {
-            if (room == null) {
+            if (reservation == null) {
                 resize(1);
-                room = memory.reserve(bytes);
-                room.granted(Runnable::run).join();
-                roomBytes = bytes;
-            } else if (bytes > roomBytes) {
+                reservation = memory.reserve(bytes);
+                reservation.granted(Runnable::run).join();
+                reservedBytes = bytes;
+            } else if (bytes > reservedBytes) {
                 // Grow the reservation without waiting. Waiting for more memory while holding some could deadlock.
-                room.resize(bytes);
-                roomBytes = bytes;
+                reservation.resize(bytes);
+                reservedBytes = bytes;
             }
         }
 
         void end() {
-            if (room != null) {
-                room.close();
-                room = null;
+            if (reservation != null) {
+                reservation.close();
+                reservation = null;
                 resize(-1);
             }
         }
@@ -89,7 +89,7 @@ public final class ReadPool extends ThreadPoolExecutor {
     /** Returns whether {@link #admit} could block for a batch of this size. */
     public static boolean needsAdmission(long batchBytes) {
         Task task = batchBytes > LARGE_BYTES ? CURRENT.get() : null;
-        return task != null && task.room == null;
+        return task != null && task.reservation == null;
     }
 
     /**
@@ -98,7 +98,7 @@ public final class ReadPool extends ThreadPoolExecutor {
      */
     public static boolean isAdmitted() {
         Task task = CURRENT.get();
-        return task != null && task.room != null;
+        return task != null && task.reservation != null;
     }
 
     @Override

@@ -79,7 +79,7 @@ public record GroupSettings(GroupRecord.Kind kind, String filter, Duration lease
         return new GroupSettings(
                 GroupRecord.Kind.valueOf(in.nextText()),
                 in.nextText(),
-                in.nextSpan(),
+                in.nextDuration(),
                 in.nextInt(),
                 RetryPolicy.unpack(in));
     }

@@ -34,14 +34,14 @@ public record RetryPolicy(
     /**
      * Returns the delay before the next attempt.
      *
-     * @param dice a pseudo-random number that selects the jitter, which is up to 20 % in either direction
+     * @param jitterSeed a pseudo-random number that selects the jitter, which is up to 20 % in either direction
      */
-    public long backoffMillis(int failedAttempts, long dice) {
+    public long backoffMillis(int failedAttempts, long jitterSeed) {
         long millis = backoff.toMillis();
         for (int attempt = 1; attempt < failedAttempts && millis < backoffMax.toMillis(); attempt++) {
             millis *= 2;
         }
-        return Math.min(millis, backoffMax.toMillis()) * (800 + Math.floorMod(dice, 401)) / 1000;
+        return Math.min(millis, backoffMax.toMillis()) * (800 + Math.floorMod(jitterSeed, 401)) / 1000;
     }
 
     public void pack(Packer out) {
@@ -50,6 +50,6 @@ public record RetryPolicy(
 
     public static RetryPolicy unpack(Unpacker in) {
         return new RetryPolicy(
-                in.nextInt(), in.nextSpan(), in.nextSpan(), in.nextOf(AfterLastAttempt.values()), in.nextInt());
+                in.nextInt(), in.nextDuration(), in.nextDuration(), in.nextOf(AfterLastAttempt.values()), in.nextInt());
     }
 }

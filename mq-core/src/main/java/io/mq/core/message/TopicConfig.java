@@ -30,7 +30,7 @@ public record TopicConfig(
             new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
 
     public TopicConfig {
-        require("retention", retention.isEmpty() || isKeepable(retention.get()), "be from 1 ms to 2^63-1 ms");
+        require("retention", retention.isEmpty() || isValidRetention(retention.get()), "be from 1 ms to 2^63-1 ms");
         // Truncate to milliseconds, as the journal does, so that the value is the same after a restart.
         retention = retention.map(given -> Duration.ofMillis(given.toMillis()));
         require("retention_bytes", retentionBytes.isEmpty() || retentionBytes.getAsLong() > 0, "be positive");
@@ -46,7 +46,7 @@ public record TopicConfig(
     }
 
     /** Creates a configuration from a client's request, in which a retention of zero means no limit. */
-    public static TopicConfig asked(
+    public static TopicConfig fromRequest(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
             OptionalInt messageBytesMax,
@@ -68,7 +68,7 @@ public record TopicConfig(
         return retentionBytes.equals(OptionalLong.of(UNLIMITED)) ? OptionalLong.of(0) : retentionBytes;
     }
 
-    private static boolean isKeepable(Duration retention) {
+    private static boolean isValidRetention(Duration retention) {
         return retention.compareTo(Duration.ofMillis(1)) >= 0 && retention.compareTo(FOREVER) <= 0;
     }
 

@@ -40,7 +40,7 @@ public final class Unpacker {
         return constants[nextInt()];
     }
 
-    public Duration nextSpan() {
+    public Duration nextDuration() {
         return Duration.ofMillis(nextLong());
     }
 

@@ -19,25 +19,25 @@ public final class Attention {
      * A group whose oldest unconsumed message is this old is reported with severity {@code INFO}. The threshold is
      * longer than a normal consumer restart.
      */
-    private static final Duration LAG_NOTED = Duration.ofMinutes(1);
+    private static final Duration LAG_INFO_THRESHOLD = Duration.ofMinutes(1);
 
     /**
      * A group whose oldest unconsumed message is this old is reported with severity {@code WARNING}. The threshold is
      * longer than a normal redeployment of the consumers.
      */
-    private static final Duration LAG_WARNED = Duration.ofMinutes(5);
+    private static final Duration LAG_WARNING_THRESHOLD = Duration.ofMinutes(5);
 
     private final Sample sample;
     private final List<Concern> concerns = new ArrayList<>();
 
     public Attention(Sample sample) {
         this.sample = sample;
-        sample.shards().forEach(this::judgeShard);
-        sample.nodes().forEach(this::judgeNode);
+        sample.shards().forEach(this::checkShard);
+        sample.nodes().forEach(this::checkNode);
         sample.self()
                 .warnings()
                 .forEach(warning -> addProblem(Severity.INFO, sample.self().nodeId(), warning));
-        sample.groups().forEach(this::judgeGroup);
+        sample.groups().forEach(this::checkGroup);
         concerns.sort(Comparator.comparing(Concern::severity)
                 .thenComparing(Concern::kind)
                 .thenComparingLong(concern -> -concern.weight()));
@@ -73,7 +73,7 @@ public final class Attention {
         };
     }
 
-    private void judgeShard(ClusterDescription.Shard shard) {
+    private void checkShard(ClusterDescription.Shard shard) {
         if (shard.replicas().stream().noneMatch(replica -> replica.role() == ClusterDescription.Role.LEADER)) {
             concerns.add(new Concern(
                     Severity.CRITICAL,
@@ -84,7 +84,7 @@ public final class Attention {
         }
     }
 
-    private void judgeNode(ClusterDescription.Node node) {
+    private void checkNode(ClusterDescription.Node node) {
         if (node.isSilent()) {
             concerns.add(new Concern(
                     Severity.WARNING,
@@ -105,7 +105,7 @@ public final class Attention {
                 severity, Kind.NODE_PROBLEM, 0, () -> sentence("Node", node, problem), Subject.ofNode(node)));
     }
 
-    private void judgeGroup(GroupSample group) {
+    private void checkGroup(GroupSample group) {
         Subject subject = Subject.ofGroup(group.name(), Optional.empty());
         List<String> problems = group.presence().problems();
         if (!problems.isEmpty()) {
@@ -117,21 +117,21 @@ public final class Attention {
                     subject));
         }
         long age = group.lag().ageMillis();
-        if (age >= LAG_NOTED.toMillis()) {
+        if (age >= LAG_INFO_THRESHOLD.toMillis()) {
             concerns.add(new Concern(
-                    age >= LAG_WARNED.toMillis() ? Severity.WARNING : Severity.INFO,
+                    age >= LAG_WARNING_THRESHOLD.toMillis() ? Severity.WARNING : Severity.INFO,
                     Kind.LAG,
                     age,
                     () -> lagText(group),
                     subject));
         }
         for (QueueStatistics queue : group.queues()) {
-            judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.DEAD), "dead letter");
-            judgeSetAside(group.name(), queue.topic(), queue.count(DeliveryState.PARKED), "parked message");
+            checkDeadOrParked(group.name(), queue.topic(), queue.count(DeliveryState.DEAD), "dead letter");
+            checkDeadOrParked(group.name(), queue.topic(), queue.count(DeliveryState.PARKED), "parked message");
         }
     }
 
-    private void judgeSetAside(String group, String topic, long count, String noun) {
+    private void checkDeadOrParked(String group, String topic, long count, String noun) {
         if (count > 0) {
             concerns.add(new Concern(
                     Severity.WARNING,

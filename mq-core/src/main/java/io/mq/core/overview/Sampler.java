@@ -26,13 +26,13 @@ public final class Sampler {
      * The minimum period over which message rates are averaged. It is slightly shorter than the web console's polling
      * interval of 2 s, so that each poll gets new rates.
      */
-    private static final Duration BEAT = Duration.ofMillis(1500);
+    private static final Duration RATE_INTERVAL = Duration.ofMillis(1500);
 
     /**
      * The minimum period over which message rates are averaged in a cluster. It is longer than on a single node,
      * because each update of the rates queries the other nodes.
      */
-    private static final Duration CLUSTER_BEAT = Duration.ofSeconds(5);
+    private static final Duration CLUSTER_RATE_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * A sample is cached only if it covers more than this many partitions. A partition counts once for its topic, and
@@ -54,7 +54,7 @@ public final class Sampler {
     private final LongSupplier nanoClock;
     private final Timeline timeline;
 
-    private Counts atBeat;
+    private Counts atRateUpdate;
     private Counts atStep;
 
     /**
@@ -71,9 +71,9 @@ public final class Sampler {
      */
     private Gauges.Gathered gathered;
 
-    private Taken last;
+    private CachedSample last;
 
-    private record Taken(Sample sample, Counts counts, Set<String> groupNames, long goodUntilNanos) {}
+    private record CachedSample(Sample sample, Counts counts, Set<String> groupNames, long goodUntilNanos) {}
 
     /** @param executor a single-threaded executor whose thread is never interrupted */
     public Sampler(String nodeId, Gauges gauges, Executor executor, InstantSource clock, LongSupplier nanoClock) {
@@ -82,9 +82,9 @@ public final class Sampler {
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.timeline = new Timeline(Instant.ofEpochMilli(clock.millis()));
-        this.atBeat = new Counts(nanoClock.getAsLong(), Map.of(nodeId, Map.of()), new PartitionCounts(List.of()));
-        this.atStep = atBeat;
-        this.atStepBefore = atBeat;
+        this.atRateUpdate = new Counts(nanoClock.getAsLong(), Map.of(nodeId, Map.of()), new PartitionCounts(List.of()));
+        this.atStep = atRateUpdate;
+        this.atStepBefore = atRateUpdate;
     }
 
     public Timeline timeline() {
@@ -127,21 +127,21 @@ public final class Sampler {
     }
 
     private void take(boolean mustGather) {
-        Duration beat = gathered != null && gathered.nodes().size() > 1 ? CLUSTER_BEAT : BEAT;
+        Duration rateInterval = gathered != null && gathered.nodes().size() > 1 ? CLUSTER_RATE_INTERVAL : RATE_INTERVAL;
         long nanos = nanoClock.getAsLong();
-        boolean isBeat = nanos - atBeat.nanos() >= beat.toNanos();
+        boolean isRateUpdateDue = nanos - atRateUpdate.nanos() >= rateInterval.toNanos();
         Gauges.Self self = gauges.self();
         Map<String, Map<Integer, Traffic>> traffic = new HashMap<>(Map.of(self.nodeId(), gauges.traffic()));
-        if (isBeat || mustGather) {
+        if (isRateUpdateDue || mustGather) {
             gathered = gauges.gather();
         }
         gathered.reports().forEach((node, report) -> traffic.put(node, report.traffic()));
         Set<String> names = gauges.groupNames();
         List<GroupReading> groups = gauges.groups(names);
         Counts counts = new Counts(nanos, traffic, new PartitionCounts(groups));
-        if (isBeat) {
-            rates = counts.since(atBeat);
-            atBeat = counts;
+        if (isRateUpdateDue) {
+            rates = counts.since(atRateUpdate);
+            atRateUpdate = counts;
         }
         Sample sample = new Sample(
                 Instant.ofEpochMilli(clock.millis()),
@@ -151,7 +151,7 @@ public final class Sampler {
                 groups.stream().map(this::sampleOf).toList(),
                 gathered.nodes(),
                 gathered.shards());
-        last = new Taken(sample, counts, names, nanos + reuseNanos(sample));
+        last = new CachedSample(sample, counts, names, nanos + reuseNanos(sample));
     }
 
     private static long reuseNanos(Sample sample) {

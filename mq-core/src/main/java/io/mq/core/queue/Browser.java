@@ -23,9 +23,9 @@ final class Browser {
     /**
      * The maximum number of messages scanned for one page of results, so that a search does not monopolize the thread.
      */
-    private static final int LOOKED_AT_MAX = 10_000;
+    private static final int SCANNED_MAX = 10_000;
 
-    private static final long LOOKED_AT_BYTES_MAX = 16 << 20;
+    private static final long SCANNED_BYTES_MAX = 16 << 20;
 
     /** The placeholder that is listed instead of a damaged record. */
     private static final Record DAMAGED =
@@ -48,8 +48,8 @@ final class Browser {
         List<ListedMessage> found = new ArrayList<>();
         int left = request.search().isEmpty() && request.failure().equals(FailureFilter.ANY)
                 ? request.size()
-                : LOOKED_AT_MAX;
-        long lookedAtBytes = 0;
+                : SCANNED_MAX;
+        long scannedBytes = 0;
         long foundBytes = 0;
         for (Backlog backlog : context.state().backlogs(group, topic)) {
             int partition = backlog.id().partition().partition();
@@ -61,12 +61,12 @@ final class Browser {
                 if (left-- == 0
                         || found.size() == request.size()
                         || foundBytes > QueueContext.BYTES_MAX
-                        || lookedAtBytes > LOOKED_AT_BYTES_MAX) {
+                        || scannedBytes > SCANNED_BYTES_MAX) {
                     return Listing.before(found, partition, item.offset());
                 }
                 Optional<ListedMessage> message = show(backlog, item);
                 int bytes = message.map(Browser::sizeOf).orElse(0);
-                lookedAtBytes += bytes;
+                scannedBytes += bytes;
                 if (message.isPresent()
                         && request.failure().admits(item, message.get().explanation()::reason)
                         && mentions(message.get(), request.search())) {
@@ -79,7 +79,7 @@ final class Browser {
     }
 
     static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
-        return backlog.atOnce(() -> Listing.Request.statusesOf(state).stream()
+        return backlog.withLock(() -> Listing.Request.statusesOf(state).stream()
                 .flatMap(status -> backlog.list(status, from, max).stream())
                 .sorted(Comparator.comparingLong(Item::offset))
                 .limit(max)

@@ -70,7 +70,7 @@ final class Copier {
                 topic,
                 backlog.id(),
                 Purpose.KEEP,
-                backlog.needing(log, start, QueueContext.MESSAGES_MAX),
+                backlog.recordsToCopy(log, start, QueueContext.MESSAGES_MAX),
                 (item, record) -> record,
                 topic,
                 backlog.id().partition().side(SideLogKind.KEPT)));
@@ -135,7 +135,7 @@ final class Copier {
             copies.add(copy.get());
         }
         if (copies.isEmpty()) {
-            return purpose == Purpose.EDIT ? CompletableFuture.completedFuture(false) : giveUp(topic, queue, gone);
+            return purpose == Purpose.EDIT ? CompletableFuture.completedFuture(false) : skipMissing(topic, queue, gone);
         }
         RecordBatch batch = purpose == Purpose.KEEP
                 ? context.host().storableInReserve(targetTopic, target, copies)
@@ -147,7 +147,7 @@ final class Copier {
      * Skips messages whose records no longer exist. They can never be delivered or copied, and would block retention
      * forever.
      */
-    private CompletableFuture<Boolean> giveUp(Topic topic, QueueId queue, List<Item> items) {
+    private CompletableFuture<Boolean> skipMissing(Topic topic, QueueId queue, List<Item> items) {
         // Look the messages up again. A record that seemed to be missing may have just been copied to a new location.
         Optional<Backlog> present =
                 context.state().backlog(queue.group(), topic, queue.partition().partition());

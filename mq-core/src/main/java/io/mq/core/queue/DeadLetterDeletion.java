@@ -84,12 +84,12 @@ final class DeadLetterDeletion {
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);
-        List<Item> before = backlog.needing(log, Long.MAX_VALUE, 1);
+        List<Item> before = backlog.recordsToCopy(log, Long.MAX_VALUE, 1);
         if (before.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return copier.keep(origin, backlog, log, Long.MAX_VALUE)
-                .thenCompose(isCopied -> isCopied || !before.equals(backlog.needing(log, Long.MAX_VALUE, 1))
+                .thenCompose(isCopied -> isCopied || !before.equals(backlog.recordsToCopy(log, Long.MAX_VALUE, 1))
                         ? copy(backlog)
                         : failIfDamaged(before.get(0)));
     }

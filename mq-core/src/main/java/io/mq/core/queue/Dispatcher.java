@@ -44,7 +44,7 @@ import java.util.stream.Collectors;
  */
 final class Dispatcher {
     /** How long a partition is skipped after a lease command has failed. */
-    private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long BACKOFF_NANOS = Duration.ofMillis(200).toNanos();
 
     /**
      * Above this number of blocked messages in a partition, the dispatcher spreads the ready messages evenly over the
@@ -56,7 +56,7 @@ final class Dispatcher {
     private final QueueContext context;
     private final String group;
     private final Consumer<Member> onLeft;
-    private final SerialQueueExecutor turns;
+    private final SerialQueueExecutor serialExecutor;
 
     /** The members, ordered so that the one that has waited longest comes first. */
     private final Set<Member> members = new LinkedHashSet<>();
@@ -75,7 +75,7 @@ final class Dispatcher {
          * message; empty if that is not the case. This happens with a suspected poison message, which may go only to a
          * lightly loaded member.
          */
-        OptionalLong crowdedSince = OptionalLong.empty();
+        OptionalLong noEligibleMemberSince = OptionalLong.empty();
     }
 
     /**
@@ -84,9 +84,9 @@ final class Dispatcher {
      * @param unread the number of additional messages that the queue may read ahead from the log
      * @param fairShare the partition's ready and unread messages divided by the number of members; at least 1
      */
-    private record Offer(QueueId queue, Source source, BacklogSummary outlook, int unread, int fairShare) {
+    private record Offer(QueueId queue, Source source, BacklogSummary backlogSummary, int unread, int fairShare) {
         int messages() {
-            return Math.min(outlook.ready() + unread, outlook.allowance());
+            return Math.min(backlogSummary.ready() + unread, backlogSummary.allowance());
         }
     }
 
@@ -96,30 +96,30 @@ final class Dispatcher {
         this.topic = topic;
         this.onLeft = onLeft;
         this.firstPartition = context.random().nextInt(topic.partitions());
-        this.turns = new SerialQueueExecutor(context.delivery().executor(), this::step);
+        this.serialExecutor = new SerialQueueExecutor(context.delivery().executor(), this::step);
     }
 
     void add(Member member) {
-        turns.execute(() -> members.add(member));
+        serialExecutor.execute(() -> members.add(member));
     }
 
     /**
-     * @param lastWord a callback that runs after the member is removed. It does not run if the member was already
+     * @param onRemoved a callback that runs after the member is removed. It does not run if the member was already
      *     removed.
      */
-    void remove(Member member, Consumer<Topic> lastWord) {
-        turns.execute(() -> removeNow(member, lastWord));
+    void remove(Member member, Consumer<Topic> onRemoved) {
+        serialExecutor.execute(() -> removeNow(member, onRemoved));
     }
 
-    private void removeNow(Member member, Consumer<Topic> lastWord) {
+    private void removeNow(Member member, Consumer<Topic> onRemoved) {
         if (members.remove(member)) {
             onLeft.accept(member);
-            lastWord.accept(topic);
+            onRemoved.accept(topic);
         }
     }
 
     void end(Predicate<Member> which, BrokerException reason) {
-        turns.execute(() -> endNow(which, reason));
+        serialExecutor.execute(() -> endNow(which, reason));
     }
 
     private void endNow(Predicate<Member> which, BrokerException reason) {
@@ -127,10 +127,10 @@ final class Dispatcher {
     }
 
     void wake() {
-        turns.wake();
+        serialExecutor.wake();
     }
 
-    /** Returns whether a stream with this consumer id is a member. Must be called on {@link #turns}. */
+    /** Returns whether a stream with this consumer id is a member. Must be called on {@link #serialExecutor}. */
     boolean hasStreamOf(String name) {
         return members.stream()
                 .anyMatch(member ->
@@ -152,11 +152,11 @@ final class Dispatcher {
         try {
             boolean mayComeSoon = serve(context.requireQueue(group));
             members.stream()
-                    .filter(member -> !member.isServed && !member.idle(topic, mayComeSoon))
+                    .filter(member -> !member.hasLeaseInFlight && !member.idle(topic, mayComeSoon))
                     .toList()
                     .forEach(member -> removeNow(member, last -> {}));
         } catch (RuntimeException e) {
-            endNow(member -> true, Failures.refusal(e, "messages cannot be leased"));
+            endNow(member -> true, Failures.toBrokerException(e, "messages cannot be leased"));
         }
     }
 
@@ -167,14 +167,14 @@ final class Dispatcher {
     private boolean serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
         if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
-            List<MemberCredit> hungry = members.stream()
-                    .filter(member -> !member.isServed)
+            List<MemberCredit> withCredit = members.stream()
+                    .filter(member -> !member.hasLeaseInFlight)
                     .map(member -> member.credit(topic))
                     .filter(credit -> credit.messages() > 0)
                     .collect(Collectors.toCollection(ArrayList::new));
             for (Offer offer : offers) {
                 List<MemberCredit> chosen =
-                        offer.source.isBusy || hungry.isEmpty() ? List.of() : choose(offer, hungry, settings);
+                        offer.source.isBusy || withCredit.isEmpty() ? List.of() : choose(offer, withCredit, settings);
                 if (!chosen.isEmpty()) {
                     lease(offer, chosen, settings.retries());
                 }
@@ -202,14 +202,14 @@ final class Dispatcher {
                         summary,
                         context.intake().capacity(backlog.id(), summary),
                         fairShare(backlog.id(), summary));
-                boolean isResting =
-                        source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < REST_NANOS;
-                if (!isResting && context.memory().mayLease(summary) && (offer.messages() > 0 || summary.isDue())) {
+                boolean isBackingOff =
+                        source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
+                if (!isBackingOff && context.memory().mayLease(summary) && (offer.messages() > 0 || summary.isDue())) {
                     offers.add(offer);
                 }
             });
         }
-        offers.sort(Comparator.comparingInt(offer -> offer.outlook.heldMax()));
+        offers.sort(Comparator.comparingInt(offer -> offer.backlogSummary.heldMax()));
         return offers;
     }
 
@@ -227,11 +227,11 @@ final class Dispatcher {
      * serve the rest. This is cheaper than a small batch for every member, because each batch has the overhead of
      * dozens of messages.
      */
-    private List<MemberCredit> choose(Offer offer, List<MemberCredit> hungry, GroupSettings settings) {
+    private List<MemberCredit> choose(Offer offer, List<MemberCredit> withCredit, GroupSettings settings) {
         List<MemberCredit> fitting = new ArrayList<>();
         int left = offer.messages();
-        for (MemberCredit credit : hungry) {
-            if (credit.held() < offer.outlook.heldMax()) {
+        for (MemberCredit credit : withCredit) {
+            if (credit.held() < offer.backlogSummary.heldMax()) {
                 fitting.add(credit);
                 left -= Math.min(credit.messages(), offer.fairShare);
                 if (left <= 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
@@ -240,19 +240,19 @@ final class Dispatcher {
             }
         }
         if (!fitting.isEmpty()) {
-            hungry.removeAll(new HashSet<>(fitting));
+            withCredit.removeAll(new HashSet<>(fitting));
             return fitting;
         }
         // The next message is a suspected poison message, and every member holds too many messages to receive it. Stop
         // leasing to the least loaded member until it has settled enough of its messages. After one lease duration,
         // give it the suspect anyway: the messages that it has held for so long evidently do not crash it.
-        MemberCredit nearest = Collections.min(hungry, Comparator.comparingInt(MemberCredit::held));
-        hungry.remove(nearest);
-        long since = offer.source.crowdedSince.orElse(nanoTime());
-        offer.source.crowdedSince = OptionalLong.of(since);
+        MemberCredit leastLoaded = Collections.min(withCredit, Comparator.comparingInt(MemberCredit::held));
+        withCredit.remove(leastLoaded);
+        long since = offer.source.noEligibleMemberSince.orElse(nanoTime());
+        offer.source.noEligibleMemberSince = OptionalLong.of(since);
         boolean isOverdue = nanoTime() - since
-                > Math.min(settings.lease().toNanos(), nearest.member().lease().toNanos());
-        return isOverdue && nearest.isNewBatch() ? List.of(nearest.holdingNothing()) : List.of();
+                > Math.min(settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
+        return isOverdue && leastLoaded.isNewBatch() ? List.of(leastLoaded.holdingNothing()) : List.of();
     }
 
     private void lease(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {
@@ -271,21 +271,21 @@ final class Dispatcher {
                     member.lease().toMillis());
             demands.add(new LeaseDemand(
                     lease, share, credit.bytes(), credit.held(), credit.isNewBatch(), member.request.takesKeyRuns()));
-            member.isServed = true;
+            member.hasLeaseInFlight = true;
             members.remove(member);
             members.add(member);
         }
         offer.source.isBusy = true;
-        offer.source.crowdedSince = OptionalLong.empty();
+        offer.source.noEligibleMemberSince = OptionalLong.empty();
         firstPartition = offer.queue.partition().partition() + 1;
         var unused = submit(offer, demands, retries)
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             offer.source.isBusy = false;
-                            chosen.forEach(credit -> credit.member().isServed = false);
+                            chosen.forEach(credit -> credit.member().hasLeaseInFlight = false);
                             if (failure == null) {
                                 for (int i = 0; i < demands.size(); i++) {
-                                    hand(
+                                    deliver(
                                             chosen.get(i).member(),
                                             new LeasedBatch.Share(
                                                     offer.queue,
@@ -293,33 +293,33 @@ final class Dispatcher {
                                                     granted.get(i)));
                                 }
                             } else {
-                                failed(offer, chosen, demands, Failures.refusal(failure, "messages cannot be leased"));
+                                failed(offer, chosen, demands, Failures.toBrokerException(failure, "messages cannot be leased"));
                             }
                         },
-                        turns);
+                        serialExecutor);
     }
 
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
-            int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.outlook.ready();
+            int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
             int wanted = context.memory().mayReadAhead()
                     ? offer.unread
                     : Math.min(offer.unread, Math.max(missing, StateMemory.OPEN_ASSURED));
             Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
                     topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
             return missing > 0 && wanted > 0
-                    ? context.intake().admit(topic, offer.queue, offer.outlook, wanted, submit)
+                    ? context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, submit)
                     : submit.apply(Admission.NONE);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void hand(Member member, LeasedBatch.Share share) {
+    private void deliver(Member member, LeasedBatch.Share share) {
         if (members.contains(member)) {
             member.leased(topic, withoutDamaged(share));
         } else {
-            context.settleUnanswered(topic, share.queue(), share.released());
+            context.settleInBackground(topic, share.queue(), share.released());
         }
     }
 
@@ -333,7 +333,7 @@ final class Dispatcher {
         }
         Map<Boolean, List<Granted>> byDamage = share.granted().stream()
                 .collect(Collectors.partitioningBy(each -> context.records().isDamaged(each.content())));
-        context.settleUnanswered(
+        context.settleInBackground(
                 topic,
                 share.queue(),
                 byDamage.get(true).stream()
@@ -346,12 +346,12 @@ final class Dispatcher {
         offer.source.failedAt = OptionalLong.of(nanoTime());
         boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
         chosen.forEach(credit -> credit.member()
-                .missed(isInDoubt ? BrokerException.notLeading("the leader has changed; retry") : reason));
+                .leaseFailed(isInDoubt ? BrokerException.notLeading("the leader has changed; retry") : reason));
         if (isInDoubt) {
             Set<Lease> leases = demands.stream().map(LeaseDemand::lease).collect(Collectors.toSet());
             var unused = context.host()
                     .caughtUp()
-                    .whenCompleteAsync((done, failure) -> releaseUndelivered(offer.queue, leases), turns);
+                    .whenCompleteAsync((done, failure) -> releaseUndelivered(offer.queue, leases), serialExecutor);
         }
     }
 
@@ -363,7 +363,7 @@ final class Dispatcher {
     private void releaseUndelivered(QueueId queue, Set<Lease> leases) {
         context.state()
                 .backlog(group, topic, queue.partition().partition())
-                .ifPresent(backlog -> context.settleUnanswered(
+                .ifPresent(backlog -> context.settleInBackground(
                         topic,
                         queue,
                         backlog.leasedUnder(leases::contains).stream()

@@ -29,7 +29,7 @@ public final class Dispatchers {
     private int members;
 
     /** The error with which new members are rejected, or null while they are accepted. Guarded by {@code this}. */
-    private BrokerException closedFor;
+    private BrokerException closeReason;
 
     private record Served(String group, Dispatcher dispatcher, Set<Member> members) {}
 
@@ -39,12 +39,12 @@ public final class Dispatchers {
     }
 
     /**
-     * @param whenKnown a callback that is given the member's dispatcher. It runs before any messages are leased to the
+     * @param onRegistered a callback that is given the member's dispatcher. It runs before any messages are leased to the
      *     member.
      */
-    synchronized void add(Topic topic, Member member, Consumer<Dispatcher> whenKnown) {
-        if (closedFor != null) {
-            throw closedFor;
+    synchronized void add(Topic topic, Member member, Consumer<Dispatcher> onRegistered) {
+        if (closeReason != null) {
+            throw closeReason;
         }
         config.requireCapacity(members);
         Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
@@ -56,7 +56,7 @@ public final class Dispatchers {
                                 ConcurrentHashMap.newKeySet()));
         served.members.add(member);
         members++;
-        whenKnown.accept(served.dispatcher);
+        onRegistered.accept(served.dispatcher);
         served.dispatcher.add(member);
         if (context.state().topic(topic.id()).isEmpty()) {
             // The topic was removed just before this member registered, so the removal did not end the member. End it
@@ -120,7 +120,7 @@ public final class Dispatchers {
 
     /** Ends all members and rejects new ones. */
     public synchronized void endAll(BrokerException reason) {
-        closedFor = reason;
+        closeReason = reason;
         all().forEach(served -> served.dispatcher.end(member -> true, reason));
     }
 

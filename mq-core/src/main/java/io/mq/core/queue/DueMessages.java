@@ -106,7 +106,7 @@ final class DueMessages {
         gather();
         List<NextDue> pages = opened.stream()
                 .filter(cursor -> cursor.page.stored().isPresent())
-                .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), nextLook(cursor)))
+                .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), nextCheckAt(cursor)))
                 .toList();
         if (!places.isEmpty() || !pages.isEmpty()) {
             Optional<RecordBatch> batch = records.isEmpty()
@@ -119,7 +119,7 @@ final class DueMessages {
                 .thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));
     }
 
-    private long nextLook(Cursor cursor) {
+    private long nextCheckAt(Cursor cursor) {
         return cursor.hasDamage ? Math.min(cursor.dueAt(), now + DamagedRecords.RETRY.toMillis()) : cursor.dueAt();
     }
 

@@ -49,7 +49,7 @@ final class Explainer {
         }
         Optional<GroupOffset> committed = context.state().offset(group, place.log());
         if (committed.isEmpty()) {
-            return unlessPassedOver(
+            return unlessUndeliverable(
                     place,
                     () -> Explanation.of(
                             DeliveryState.READY,
@@ -61,11 +61,11 @@ final class Explainer {
         Backlog backlog =
                 context.state().backlog(group, topic, message.partition()).orElseThrow();
         if (place.offset() >= backlog.next()) {
-            return unlessPassedOver(place, () -> ahead(backlog, place.offset()));
+            return unlessUndeliverable(place, () -> ahead(backlog, place.offset()));
         }
         return backlog.find(place.offset())
                 .map(item -> explain(backlog, item))
-                .or(() -> backlog.endOf(place.offset()).map(this::ended))
+                .or(() -> backlog.finalStateOf(place.offset()).map(this::ended))
                 .orElseGet(
                         () -> unlessFiltered(
                                 place,
@@ -91,7 +91,7 @@ final class Explainer {
                     : ended(DeliveryState.SKIPPED);
         }
         int partition = place.log().partition();
-        return unlessPassedOver(
+        return unlessUndeliverable(
                 place,
                 () -> readers.stream()
                         .filter(reader -> reader.topic().equals(topic.name())
@@ -122,7 +122,7 @@ final class Explainer {
      * Explains a message that the group has not reached yet. Returns the {@code waiting} explanation unless the message
      * is deleted, unreadable, filtered out or expired.
      */
-    private Explanation unlessPassedOver(Place place, Supplier<Explanation> waiting) {
+    private Explanation unlessUndeliverable(Place place, Supplier<Explanation> waiting) {
         if (place.offset() < context.state().requireLog(topic, place.log()).start()) {
             return ended(DeliveryState.REMOVED);
         }
@@ -175,7 +175,7 @@ final class Explainer {
         String reason = context.records().reasonOf(item);
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
-                status.shown(),
+                status.deliveryState(),
                 DamageReport.isParkedAsDamaged(item)
                         ? "The message is damaged on disk, and has been parked since %s. Skip it, or restore the file and free it."
                                 .formatted(time.get())
@@ -184,7 +184,7 @@ final class Explainer {
                 item.attempts(),
                 item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),
-                time.filter(since -> status.isSetAside()),
+                time.filter(since -> status.isParkedOrDead()),
                 item.behind(),
                 item.attributes().cause(),
                 reason,
@@ -215,7 +215,7 @@ final class Explainer {
                         .formatted(
                                 item.behind().getAsLong(),
                                 backlog.find(item.behind().getAsLong())
-                                        .map(blocker -> blocker.status().shown())
+                                        .map(blocker -> blocker.status().deliveryState())
                                         .orElse(DeliveryState.DONE));
             case PARKED ->
                 "The message has been parked since %s: %s. Later messages with its key are blocked until it is freed, redriven or skipped."

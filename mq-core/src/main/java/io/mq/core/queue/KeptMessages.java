@@ -95,7 +95,7 @@ public final class KeptMessages {
     }
 
     private static List<Long> offsets(Backlog backlog, long fromInclusive) {
-        return backlog.atOnce(() -> KEPT.stream()
+        return backlog.withLock(() -> KEPT.stream()
                 .flatMap(status -> backlog.list(status, fromInclusive, QueueContext.MESSAGES_MAX).stream())
                 .map(Item::offset)
                 .toList());

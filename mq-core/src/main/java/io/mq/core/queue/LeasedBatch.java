@@ -74,7 +74,7 @@ public final class LeasedBatch {
 
     /** Returns undelivered messages to the queue without counting a delivery attempt. */
     public void release() {
-        shares.forEach(share -> context.settleUnanswered(topic, share.queue, share.released()));
+        shares.forEach(share -> context.settleInBackground(topic, share.queue, share.released()));
     }
 
     private List<LeasedMessage> read() {
@@ -129,7 +129,7 @@ public final class LeasedBatch {
                         record.isPresent() ? SettlementAction.FILTER : SettlementAction.MISS));
             }
         }
-        context.settleUnanswered(topic, share.queue, dropped);
+        context.settleInBackground(topic, share.queue, dropped);
     }
 
     /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */

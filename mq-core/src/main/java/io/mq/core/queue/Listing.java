@@ -43,7 +43,7 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
 
         static List<Status> statusesOf(DeliveryState state) {
             return Arrays.stream(Status.values())
-                    .filter(status -> status.shown() == state)
+                    .filter(status -> status.deliveryState() == state)
                     .toList();
         }
 

@@ -19,7 +19,7 @@ abstract class Member {
      * Whether a lease command for this member is in flight. Only one is allowed at a time, because the member's credit
      * depends on the messages that it already holds.
      */
-    boolean isServed;
+    boolean hasLeaseInFlight;
 
     Member(QueueContext context, WorkRequest request) {
         this.context = context;
@@ -42,7 +42,7 @@ abstract class Member {
     abstract void leased(Topic topic, LeasedBatch.Share share);
 
     /** Called when a lease command for this member has failed. The dispatcher may try again. */
-    abstract void missed(BrokerException reason);
+    abstract void leaseFailed(BrokerException reason);
 
     /**
      * Called when the dispatcher has nothing to lease to this member at the moment.

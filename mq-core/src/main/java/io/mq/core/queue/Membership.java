@@ -88,15 +88,15 @@ public final class Membership extends Member {
             if (leaveReason == LeaveReason.FINISHED
                     || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
                 partitions.forEach(partition ->
-                        backlog(topic, partition).ifPresent(backlog -> letGo(topic, backlog, leaveReason)));
+                        backlog(topic, partition).ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
             }
         });
     }
 
-    private void letGo(Topic topic, Backlog backlog, LeaveReason leaveReason) {
+    private void releaseOrShortenLeases(Topic topic, Backlog backlog, LeaveReason leaveReason) {
         boolean isGone = leaveReason == LeaveReason.GONE;
         long graceEnd = context.now() + GRACE.toMillis();
-        context.settleUnanswered(
+        context.settleInBackground(
                 topic,
                 backlog.id(),
                 backlog.leasedUnder(lease -> lease.memberId() == id).stream()
@@ -165,7 +165,7 @@ public final class Membership extends Member {
 
     /** Ends the stream only on a permanent failure. A stream survives an election or a full disk. */
     @Override
-    void missed(BrokerException reason) {
+    void leaseFailed(BrokerException reason) {
         Kind kind = reason.reason().kind();
         if (kind == Kind.DATA_LOSS || kind == Kind.INTERNAL || reason.reason() == Reason.JOURNAL_FAILED) {
             dispatcher.remove(this, topic -> end(topic, reason));

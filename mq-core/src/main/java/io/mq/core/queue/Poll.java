@@ -20,7 +20,7 @@ final class Poll extends Member {
     private static final int LEASES_MAX = 32;
 
     /** How long a call may exceed its requested wait time while a partition is busy with another lease command. */
-    static final Duration TURN_MAX = Duration.ofSeconds(2);
+    static final Duration EXTRA_WAIT_MAX = Duration.ofSeconds(2);
 
     private final CompletableFuture<LeasedBatch> answer;
     private final long endNanos;
@@ -54,7 +54,7 @@ final class Poll extends Member {
         boolean isOver = answer.isDone()
                 || shares.size() == LEASES_MAX
                 || bytes >= QueueContext.BYTES_MAX
-                || overdueNanos() >= TURN_MAX.toNanos();
+                || overdueNanos() >= EXTRA_WAIT_MAX.toNanos();
         return new MemberCredit(
                 this, isOver ? 0 : messagesMax - messages, QueueContext.BYTES_MAX - bytes, messages, shares.isEmpty());
     }
@@ -73,13 +73,13 @@ final class Poll extends Member {
     }
 
     @Override
-    void missed(BrokerException reason) {
+    void leaseFailed(BrokerException reason) {
         failure = reason;
     }
 
     @Override
     boolean idle(Topic topic, boolean mayComeSoon) {
-        if (shares.isEmpty() && !answer.isDone() && overdueNanos() < (mayComeSoon ? TURN_MAX.toNanos() : 0)) {
+        if (shares.isEmpty() && !answer.isDone() && overdueNanos() < (mayComeSoon ? EXTRA_WAIT_MAX.toNanos() : 0)) {
             return true;
         }
         end(topic, failure);

@@ -103,7 +103,7 @@ record QueueContext(
     }
 
     /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
-    void settleUnanswered(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+    void settleInBackground(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
         for (int from = 0; from < settlements.size(); from += MESSAGES_MAX) {
             var unused =
                     settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX)));

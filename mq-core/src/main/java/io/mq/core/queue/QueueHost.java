@@ -63,7 +63,7 @@ public interface QueueHost {
     CompletableFuture<Void> begin(String group, Topic topic, StartPosition start);
 
     /** Stores a queue group's start offsets in partitions that were added to one of its topics. */
-    CompletableFuture<Void> widen(String group, Topic topic);
+    CompletableFuture<Void> startInAddedPartitions(String group, Topic topic);
 
     /**
      * Returns the topic's dead-letter topic, after creating or extending it to {@linkplain Topic#mirroring mirror} the

@@ -73,9 +73,9 @@ public final class QueueMaintenance {
                         firstReads++;
                         backlog = state.backlog(group, topic, partition);
                     }
-                    backlog.ifPresent(present -> keep(topic, present, openCircuitsNow));
+                    backlog.ifPresent(present -> maintain(topic, present, openCircuitsNow));
                 }
-                widen(group, topic);
+                startInAddedPartitions(group, topic);
             }
         }
         openCircuits = openCircuitsNow;
@@ -107,17 +107,17 @@ public final class QueueMaintenance {
      * this, because offsets are also missing while a group is being created or deleted. Other nodes cannot distinguish
      * those cases from a new partition.
      */
-    private void widen(String group, Topic topic) {
-        if (!context.state().hasBegunEverywhere(group, topic)
+    private void startInAddedPartitions(String group, Topic topic) {
+        if (!context.state().hasOffsetsInAllPartitions(group, topic)
                 && context.host().refusalOfStreams(group).isEmpty()) {
             tasks.start(
                     "start in new partitions",
                     group,
-                    () -> context.host().widen(group, topic).thenApply(begun -> false));
+                    () -> context.host().startInAddedPartitions(group, topic).thenApply(begun -> false));
         }
     }
 
-    private void keep(Topic topic, Backlog backlog, Set<QueueId> openCircuitsNow) {
+    private void maintain(Topic topic, Backlog backlog, Set<QueueId> openCircuitsNow) {
         QueueId queue = backlog.id();
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         BacklogSummary summary = backlog.summary(context.now(), retries);
@@ -166,7 +166,7 @@ public final class QueueMaintenance {
      * @param then runs after each copy step, so that retention can start freeing a full disk before all records are
      *     copied
      */
-    public void clear(PartitionId log, long start, List<Backlog> users, Runnable then) {
+    public void copyBeforeRetention(PartitionId log, long start, List<Backlog> users, Runnable then) {
         for (Backlog backlog : users) {
             context.state()
                     .topic(backlog.id().partition().topicId())
@@ -174,9 +174,9 @@ public final class QueueMaintenance {
                     .ifPresent(topic -> tasks.start(
                             "copy before retention",
                             Map.entry(backlog.id(), log),
-                            () -> copier.keep(topic, backlog, log, start).thenApply(goesOn -> {
+                            () -> copier.keep(topic, backlog, log, start).thenApply(hasMore -> {
                                 then.run();
-                                return goesOn;
+                                return hasMore;
                             })));
         }
     }

@@ -184,12 +184,12 @@ public final class QueueOperations {
     CompletableFuture<RedriveProgress> redrive(
             String topicName, String group, RedriveRequest request, boolean continues) {
         return context.upToDate(group, topicName)
-                .thenCompose(topic -> steer(topic, group, request, continues)
+                .thenCompose(topic -> submitRedrive(topic, group, request, continues)
                         .thenApply(steered ->
                                 QueueStatistics.of(context, group, topic).redrive()));
     }
 
-    private CompletableFuture<List<Integer>> steer(
+    private CompletableFuture<List<Integer>> submitRedrive(
             Topic topic, String group, RedriveRequest request, boolean continues) {
         if (request.action() == RedriveRequest.Action.SHOW) {
             return CompletableFuture.completedFuture(List.of());

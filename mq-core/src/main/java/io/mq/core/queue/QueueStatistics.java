@@ -36,7 +36,7 @@ public record QueueStatistics(
             DeliveryState.PARKED);
 
     /** The final states, whose counts are cumulative since the group started. */
-    public static final List<DeliveryState> ENDS =
+    public static final List<DeliveryState> FINAL_STATES =
             List.of(DeliveryState.DONE, DeliveryState.FILTERED, DeliveryState.EXPIRED, DeliveryState.REMOVED);
 
     public long count(DeliveryState state) {
@@ -69,13 +69,13 @@ public record QueueStatistics(
     }
 
     static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
-        return backlog.atOnce(() -> {
+        return backlog.withLock(() -> {
             Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
             counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.next()));
             for (Status status : Status.values()) {
-                counts.merge(status.shown(), (long) backlog.count(status), Long::sum);
+                counts.merge(status.deliveryState(), (long) backlog.count(status), Long::sum);
             }
-            ENDS.forEach(end -> counts.put(end, backlog.total(end)));
+            FINAL_STATES.forEach(end -> counts.put(end, backlog.total(end)));
             return counts;
         });
     }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 final class QueueTasks {
     private static final Logger LOG = System.getLogger(QueueTasks.class.getName());
-    private static final Executor AFTER_REST =
+    private static final Executor AFTER_BACKOFF =
             CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final QueueContext context;
@@ -44,7 +44,7 @@ final class QueueTasks {
     }
 
     private void run(TaskKey task, Supplier<CompletableFuture<Boolean>> step) {
-        var unused = context.readAndSubmit(step).whenComplete((goesOn, failure) -> {
+        var unused = context.readAndSubmit(step).whenComplete((hasMore, failure) -> {
             if (failure != null) {
                 // Log expected failures at debug level: the health check already reports a full disk, corruption or a
                 // missing leader.
@@ -52,8 +52,8 @@ final class QueueTasks {
                         Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
                         () -> "The %s of %s failed and will be retried".formatted(task.name, task.subject),
                         failure);
-                AFTER_REST.execute(() -> running.remove(task));
-            } else if (goesOn) {
+                AFTER_BACKOFF.execute(() -> running.remove(task));
+            } else if (hasMore) {
                 run(task, step);
             } else {
                 running.remove(task);

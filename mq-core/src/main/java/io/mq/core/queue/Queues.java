@@ -83,13 +83,13 @@ public final class Queues {
      */
     public CompletableFuture<LeasedBatch> receive(WorkRequest request, int messagesMax, Duration wait) {
         int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
-        Duration patience = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
+        Duration validWait = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
         CompletableFuture<LeasedBatch> answer = new CompletableFuture<>();
         var unused = begin(request)
                 .thenCompose(topic -> context.host()
                         .nearlyCaughtUp(topic)
                         .thenRun(() -> dispatchers.add(
-                                topic, new Poll(context, request, wanted, patience, answer), dispatcher -> {})))
+                                topic, new Poll(context, request, wanted, validWait, answer), dispatcher -> {})))
                 .exceptionally(failure -> {
                     answer.completeExceptionally(failure);
                     return null;

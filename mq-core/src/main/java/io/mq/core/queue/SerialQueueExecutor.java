@@ -44,21 +44,21 @@ final class SerialQueueExecutor implements Executor {
 
     private void schedule() {
         try {
-            pool.execute(this::turn);
+            pool.execute(this::drain);
         } catch (RejectedExecutionException e) {
             LOG.log(Level.DEBUG, "A queue task was scheduled after shutdown");
         }
     }
 
-    private void turn() {
-        int answered = wakeUps.get();
+    private void drain() {
+        int handled = wakeUps.get();
         try {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
             }
             step.run();
         } finally {
-            if (wakeUps.addAndGet(-answered) > 0) {
+            if (wakeUps.addAndGet(-handled) > 0) {
                 schedule();
             }
         }

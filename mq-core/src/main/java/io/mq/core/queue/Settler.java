@@ -35,7 +35,7 @@ final class Settler {
 
     /** The settlements for one command, with their positions in the request. */
     private static final class Bundle {
-        final List<MessageSettlement> verdicts = new ArrayList<>();
+        final List<MessageSettlement> messageSettlements = new ArrayList<>();
         final List<Integer> positions = new ArrayList<>();
         int reasonChars;
     }
@@ -49,7 +49,7 @@ final class Settler {
                 Token token = Token.parse(settlements.get(i).token(), topic);
                 MessageSettlement settlement = settlements.get(i).toMessageSettlement(token);
                 Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
-                bundle.verdicts.add(settlement);
+                bundle.messageSettlements.add(settlement);
                 bundle.positions.add(i);
                 bundle.reasonChars += settlement.reason().length();
                 if (bundle.reasonChars > REASON_CHARS_MAX) {
@@ -66,13 +66,13 @@ final class Settler {
     }
 
     private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
-        return settleWithinMemory(topic, queue, bundle.verdicts)
+        return settleWithinMemory(topic, queue, bundle.messageSettlements)
                 .thenCompose(states -> afterDeadLettering(topic, queue, states))
                 .handle((states, failure) -> {
                     for (int i = 0; i < bundle.positions.size(); i++) {
                         results[bundle.positions.get(i)] = failure == null
                                 ? states.get(i).map(Result::of).orElseGet(() -> Result.of(leaseLost()))
-                                : Result.of(Failures.refusal(failure, "the message cannot be settled"));
+                                : Result.of(Failures.toBrokerException(failure, "the message cannot be settled"));
                     }
                     return null;
                 });

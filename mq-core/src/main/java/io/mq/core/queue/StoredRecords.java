@@ -39,7 +39,7 @@ import java.util.TreeMap;
  */
 final class StoredRecords {
     private static final int READ_BYTES = 32 << 10;
-    private static final long KEPT_BYTES_MAX = 4 << 20;
+    private static final long CACHED_BYTES_MAX = 4 << 20;
 
     /** The heap overhead of one cached batch. */
     private static final int BATCH_HEAP_BYTES = 256;
@@ -55,11 +55,11 @@ final class StoredRecords {
      * The cached batches, keyed by the location of their first record. This field and the next two are guarded by
      * {@code this}.
      */
-    private final NavigableMap<Place, Batch> kept =
+    private final NavigableMap<Place, Batch> cachedBatches =
             new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
     private final Deque<Place> oldestFirst = new ArrayDeque<>();
-    private long keptBytes;
+    private long cachedBytes;
 
     /** @param bytes the record's size as computed by {@link RecordCodec#weightOf} */
     record Stored(Record record, int bytes, long appendedAt) {}
@@ -93,8 +93,8 @@ final class StoredRecords {
     Optional<Stored> find(Place place) {
         // ReadPool.admit may block until memory is free. Look the cached batch up again afterwards instead of keeping
         // it in a variable, so that the GC can free the batch during the wait.
-        ReadPool.admit(remembered(place).map(Batch::uncompressedSize).orElse(0));
-        Optional<Batch> batch = remembered(place).or(() -> read(place));
+        ReadPool.admit(findCached(place).map(Batch::uncompressedSize).orElse(0));
+        Optional<Batch> batch = findCached(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
     }
 
@@ -164,7 +164,7 @@ final class StoredRecords {
             throw known.get().failure();
         }
         try {
-            Batch batch = remember(topic, place.log(), readSound(log, place));
+            Batch batch = cacheBatches(topic, place.log(), readAvoidingDamage(log, place));
             damaged.remove(place);
             return Optional.of(batch);
         } catch (OffsetOutOfRangeException e) {
@@ -183,7 +183,7 @@ final class StoredRecords {
         }
     }
 
-    private LogSlice readSound(SegmentLog log, Place place) throws IOException, OffsetOutOfRangeException {
+    private LogSlice readAvoidingDamage(SegmentLog log, Place place) throws IOException, OffsetOutOfRangeException {
         try {
             return read(log, place, READ_BYTES);
         } catch (IOException e) {
@@ -195,7 +195,7 @@ final class StoredRecords {
 
     private LogSlice read(SegmentLog log, Place place, int bytesMax) throws IOException, OffsetOutOfRangeException {
         LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), bytesMax);
-        return context.opener().decrypt(place.log(), log, slice, ByteBuffer::allocate);
+        return context.decryptor().decrypt(place.log(), log, slice, ByteBuffer::allocate);
     }
 
     private static BrokerException notHere() {
@@ -206,12 +206,12 @@ final class StoredRecords {
      * Caches the batches of a slice, up to {@code READ_BYTES} of decompressed data. Returns the first batch, which is
      * always cached.
      */
-    private Batch remember(Topic topic, PartitionId log, LogSlice slice) {
+    private Batch cacheBatches(Topic topic, PartitionId log, LogSlice slice) {
         List<Batch> batches = new ArrayList<>();
-        long restored = 0;
+        long decompressedBytes = 0;
         for (RecordBatch batch : slice.batches()) {
-            restored += batch.uncompressedSize();
-            if (!batches.isEmpty() && restored > READ_BYTES) {
+            decompressedBytes += batch.uncompressedSize();
+            if (!batches.isEmpty() && decompressedBytes > READ_BYTES) {
                 break;
             }
             // All these batches share one read buffer. Count its size towards the first batch.
@@ -227,21 +227,21 @@ final class StoredRecords {
                     BatchRecords.of(topic, log.main(), batch),
                     heapBytes));
         }
-        batches.forEach(this::keep);
+        batches.forEach(this::addToCache);
         return batches.get(0);
     }
 
-    private synchronized void keep(Batch batch) {
-        if (kept.putIfAbsent(batch.first, batch) == null) {
+    private synchronized void addToCache(Batch batch) {
+        if (cachedBatches.putIfAbsent(batch.first, batch) == null) {
             oldestFirst.add(batch.first);
-            keptBytes += batch.heapBytes;
+            cachedBytes += batch.heapBytes;
         }
-        while (keptBytes > KEPT_BYTES_MAX && kept.size() > 1) {
-            keptBytes -= kept.remove(oldestFirst.remove()).heapBytes;
+        while (cachedBytes > CACHED_BYTES_MAX && cachedBatches.size() > 1) {
+            cachedBytes -= cachedBatches.remove(oldestFirst.remove()).heapBytes;
         }
     }
 
-    private Optional<Batch> remembered(Place place) {
+    private Optional<Batch> findCached(Place place) {
         Batch last = recent;
         if (last != null && last.has(place)) {
             return Optional.of(last);
@@ -252,7 +252,7 @@ final class StoredRecords {
     }
 
     private synchronized Optional<Batch> lookUp(Place place) {
-        return Optional.ofNullable(kept.floorEntry(place))
+        return Optional.ofNullable(cachedBatches.floorEntry(place))
                 .map(Map.Entry::getValue)
                 .filter(batch -> batch.has(place));
     }

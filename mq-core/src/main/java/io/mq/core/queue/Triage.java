@@ -114,7 +114,7 @@ public final class Triage {
                 .thenCompose(found -> context.query(() -> named.stream()
                         .distinct()
                         .filter(place -> find(found, place)
-                                .filter(item -> item.status().shown() == state)
+                                .filter(item -> item.status().deliveryState() == state)
                                 .filter(item -> filter.admits(
                                         item, () -> context.records().reasonOf(item)))
                                 .isPresent())

@@ -115,7 +115,7 @@ final class PartitionWalk {
                 ? lastSlice()
                 : context.batches()
                         .read(partition, log, new LogCursor(rest.from()), readBytes, ByteBuffer::allocate, true);
-        context.opener().decrypt(partition, log, slice, ByteBuffer::allocate).batches().stream()
+        context.decryptor().decrypt(partition, log, slice, ByteBuffer::allocate).batches().stream()
                 .filter(batch -> batch.baseOffset() < rest.to())
                 .forEach(isBackward ? batches::addFirst : batches::addLast);
     }

@@ -71,7 +71,7 @@ final class Scan {
         return scanned;
     }
 
-    boolean isSpent() {
+    boolean isOverBudget() {
         return scannedBytes >= SCANNED_BYTES_MAX || spentNanos >= TIME_MAX.toNanos();
     }
 
@@ -93,10 +93,10 @@ final class Scan {
         PriorityQueue<PartitionWalk> turns = new PriorityQueue<>(
                 Comparator.comparingLong(PartitionWalk::rank).thenComparing(PartitionWalk::partition));
         walks.stream().filter(PartitionWalk::tryRank).forEach(turns::add);
-        while (!turns.isEmpty() && !isFull() && !isSpent()) {
+        while (!turns.isEmpty() && !isFull() && !isOverBudget()) {
             PartitionWalk walk = turns.remove();
             try {
-                walk.takeBatch().ifPresent(batch -> look(walk, batch, deliveryFilter));
+                walk.takeBatch().ifPresent(batch -> examine(walk, batch, deliveryFilter));
             } catch (IOException e) {
                 throw context.unreadable(e);
             }
@@ -123,14 +123,14 @@ final class Scan {
                 Math.min(READ_BYTES_MAX, AHEAD_BYTES_MAX / cursor.ranges().size()));
     }
 
-    private void look(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
+    private void examine(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
         scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
         List<ByteBuffer> records = BatchRecords.of(topic, walk.partition(), batch);
         while (walk.isWithin(batch) && !isFull()) {
             long offset = walk.takeOffset();
             scanned++;
             if (!records.isEmpty()) {
-                look(
+                examine(
                         new Place(walk.partition(), offset),
                         batch,
                         records.get((int) (offset - batch.baseOffset())),
@@ -139,7 +139,7 @@ final class Scan {
         }
     }
 
-    private void look(Place place, RecordBatch batch, ByteBuffer encoded, DeliveryFilter deliveryFilter) {
+    private void examine(Place place, RecordBatch batch, ByteBuffer encoded, DeliveryFilter deliveryFilter) {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
             Record record = RecordCodec.decodeCompactly(encoded);

@@ -39,7 +39,7 @@ public final class Searches {
     private static final int TAILS_MAX = 128;
 
     /** The interval at which a tail polls the log ends. Notifying tails instead would add a cost to every append. */
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final StateView state;
     private final DeliveryContext context;
@@ -169,14 +169,14 @@ public final class Searches {
     private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {
         Cursor rest = scan.advance(toEnds(state.topic(topic.id()).orElse(topic), from));
         if (!scan.hits().isEmpty()
-                || scan.isSpent()
+                || scan.isOverBudget()
                 || isDraining
                 || context.nanoClock().getAsLong() - deadlineNanos >= 0) {
             return CompletableFuture.completedFuture(
                     new Findings(scan.hits(), scan.scanned(), rest.remaining(), 0, Optional.of(rest.text())));
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
-        var unused = tailing.schedule(() -> pause.complete(null), BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = tailing.schedule(() -> pause.complete(null), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return pause.thenCompose(over -> follow(topic, scan, rest, deadlineNanos));
     }
 

@@ -244,7 +244,7 @@ public final class AccessAdministration {
      */
     public Decision explain(Optional<String> user, String operation, String resource) {
         Permission asked = Permission.of(List.of(operation), resource);
-        Resource theOne = asked.theOne();
+        Resource theOne = asked.singleResource();
         Operation first = asked.operations().iterator().next();
         Caller caller = authorizer.caller();
         if (user.isPresent() && !user.get().equals(caller.name())) {
@@ -360,7 +360,7 @@ public final class AccessAdministration {
 
     private void requireCapacityFor(AccessToken token, Instant now) {
         int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
-                .filter(each -> each.owner().equals(token.owner()) && !each.hasEnded(now))
+                .filter(each -> each.owner().equals(token.owner()) && !each.hasExpired(now))
                 .mapToInt(each -> 1 + each.limits().size())
                 .sum();
         if (count > OWN_TOKENS_MAX) {
@@ -374,7 +374,7 @@ public final class AccessAdministration {
 
     private CompletableFuture<Void> removeExpiredTokens(Instant now) {
         return CompletableFuture.allOf(policy().unsortedTokens()
-                .filter(token -> token.hasEnded(now))
+                .filter(token -> token.hasExpired(now))
                 .limit(EXPIRED_TOKENS_REMOVED_MAX)
                 .map(token -> entries.delete(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id())))
                 .toArray(CompletableFuture[]::new));

@@ -27,15 +27,15 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Authorizer {
 
     /** Allows everything. Used if authentication is off, and for anonymous callers if authentication is optional. */
-    static final Authorizer FREE = new Authorizer(null, null, null, null, null);
+    static final Authorizer ALLOW_ALL = new Authorizer(null, null, null, null, null);
 
     /**
      * How long cached permissions stay valid. Credentials can expire without a policy change, so they are rechecked at
      * this interval.
      */
-    private static final long TRUST_MILLIS = 1_000;
+    private static final long CACHE_MILLIS = 1_000;
 
-    /** Null only in {@link #FREE}, which allows everything. */
+    /** Null only in {@link #ALLOW_ALL}, which allows everything. */
     private final Identity identity;
 
     private final AccessPolicy policy;
@@ -83,7 +83,7 @@ public final class Authorizer {
     }
 
     /**
-     * Returns a copy for a long-lived call. The copy records the operations that it allows, so that {@link #lost} can
+     * Returns a copy for a long-lived call. The copy records the operations that it allows, so that {@link #reauthorize} can
      * detect a revoked permission.
      */
     Authorizer longLived() {
@@ -98,10 +98,10 @@ public final class Authorizer {
         if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
             // A concurrent policy change is safe here. The result is cached under the revision that was read above, so
             // the next check would see a newer revision and reload.
-            Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::gone);
+            Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::credentialsInvalid);
             current = new Known(
                     revision,
-                    clock.millis() + TRUST_MILLIS,
+                    clock.millis() + CACHE_MILLIS,
                     caller,
                     policy.permissionsOf(caller),
                     policy.quotaOf(caller));
@@ -110,7 +110,7 @@ public final class Authorizer {
         return current;
     }
 
-    private static BrokerException gone() {
+    private static BrokerException credentialsInvalid() {
         return BrokerException.of(
                 Reason.UNAUTHENTICATED,
                 "the password, token or certificate of this call is no longer valid; sign in again");
@@ -152,7 +152,7 @@ public final class Authorizer {
         }
         boolean isAllowed = known().permissions.allow(operation, kind, name);
         if (isAllowed && uses != null) {
-            note(operation, kind, name);
+            recordUse(operation, kind, name);
         }
         return isAllowed;
     }
@@ -166,7 +166,7 @@ public final class Authorizer {
         return identity == null ? TopicScope.EVERY_TOPIC : known().permissions.consumableTopics();
     }
 
-    private void note(Operation operation, Kind kind, String name) {
+    private void recordUse(Operation operation, Kind kind, String name) {
         Use last = lastUse;
         if (last == null || !last.is(operation, kind, name)) {
             Use use = new Use(operation, kind, name);
@@ -237,7 +237,7 @@ public final class Authorizer {
     /**
      * Authorizes a long-lived call again. Returns the error that must end the call, or empty if the call may continue.
      */
-    Optional<BrokerException> lost() {
+    Optional<BrokerException> reauthorize() {
         if (identity == null) {
             return Optional.empty();
         }

@@ -30,7 +30,7 @@ final class CreatedTopics {
      * Creations in progress, which count against the quota so that concurrent requests cannot exceed it. Guarded by
      * {@code this}.
      */
-    private final List<TopicCreator> underWay = new ArrayList<>();
+    private final List<TopicCreator> inProgress = new ArrayList<>();
 
     CreatedTopics(Broker broker) {
         this.broker = broker;
@@ -46,7 +46,7 @@ final class CreatedTopics {
         try {
             return broker.topics()
                     .create(name, partitions, config)
-                    .thenCompose(created -> note(creator, created))
+                    .thenCompose(created -> recordCreator(creator, created))
                     .whenComplete((created, failure) -> release(creator));
         } catch (RuntimeException e) {
             release(creator);
@@ -58,18 +58,18 @@ final class CreatedTopics {
         if (max < Long.MAX_VALUE && !exists(creator.topic()) && countOthers(creator) >= max) {
             throw QuotaLimit.TOPICS.exceeded(max, "delete a topic");
         }
-        underWay.add(creator);
+        inProgress.add(creator);
     }
 
     private long countOthers(TopicCreator creator) {
         // Count only topics that still exist. If a topic is deleted before its creator is recorded, the creator entry
         // is left behind.
-        Stream<String> noted = broker.accessEntries().policy().topicsCreatedBy(creator.user()).stream()
+        Stream<String> recorded = broker.accessEntries().policy().topicsCreatedBy(creator.user()).stream()
                 .filter(this::exists);
-        Stream<String> coming = underWay.stream()
+        Stream<String> pending = inProgress.stream()
                 .filter(other -> other.user().equals(creator.user()) && !other.equals(creator))
                 .map(TopicCreator::topic);
-        return Stream.concat(noted, coming).distinct().count();
+        return Stream.concat(recorded, pending).distinct().count();
     }
 
     private boolean exists(String topic) {
@@ -77,11 +77,11 @@ final class CreatedTopics {
     }
 
     private synchronized void release(TopicCreator creator) {
-        underWay.remove(creator);
+        inProgress.remove(creator);
     }
 
     /** Records the creator of a new topic. A failure is only logged, because the topic has already been created. */
-    private CompletableFuture<Created> note(TopicCreator creator, Created created) {
+    private CompletableFuture<Created> recordCreator(TopicCreator creator, Created created) {
         if (!created.isNew()) {
             return CompletableFuture.completedFuture(created);
         }

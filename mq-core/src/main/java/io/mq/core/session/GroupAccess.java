@@ -170,7 +170,7 @@ final class GroupAccess {
     }
 
     private CompletableFuture<Boolean> putScope(String group, TopicScope topics) {
-        if (!entries.keepsFilterScopes()) {
+        if (!entries.supportsFilterScopes()) {
             return done();
         }
         Instant now = clock.instant();

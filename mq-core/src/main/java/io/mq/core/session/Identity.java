@@ -77,7 +77,7 @@ public sealed interface Identity {
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
             return policy.token(id)
-                    .filter(token -> !token.hasEnded(now))
+                    .filter(token -> !token.hasExpired(now))
                     .flatMap(token -> policy.user(token.owner()).map(owner -> caller(owner, token)));
         }
 

@@ -29,7 +29,7 @@ final class LoginThrottle {
     private static final Duration DELAY_MAX = Duration.ofSeconds(30);
 
     /** The number of failures allowed without a delay, since people mistype and may share an address. */
-    private static final int FREE = 5;
+    private static final int FAILURES_WITHOUT_DELAY = 5;
 
     private static final int DOUBLINGS_MAX = 20;
 
@@ -37,7 +37,7 @@ final class LoginThrottle {
      * An address's failures are cleared after this long without another failure. The period is long enough that waiting
      * for the reset does not help an attacker: guessing once per {@link #DELAY_MAX} yields more attempts.
      */
-    private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
+    private static final Duration RESET_AFTER = Duration.ofMinutes(15);
 
     /**
      * The maximum number of user names per address whose failures are counted individually. Failures for further names
@@ -82,7 +82,7 @@ final class LoginThrottle {
     }
 
     /** @throws BrokerException {@link Reason#BROKER_BUSY} if the address is currently throttled */
-    synchronized void requireTurn(String address) {
+    synchronized void requireNotThrottled(String address) {
         Failures failures = byAddress.get(address);
         long wait = failures == null ? 0 : failures.untilNanos - nanoClock.getAsLong();
         if (wait > 0) {
@@ -104,7 +104,7 @@ final class LoginThrottle {
         String user = digest(name);
         long now = nanoClock.getAsLong();
         Failures failures = byAddress.remove(address);
-        if (failures == null || now - failures.untilNanos >= FORGOTTEN_AFTER.toNanos()) {
+        if (failures == null || now - failures.untilNanos >= RESET_AFTER.toNanos()) {
             failures = new Failures();
         }
         failures.count++;
@@ -116,10 +116,10 @@ final class LoginThrottle {
     }
 
     private static long delayNanos(int failures) {
-        if (failures <= FREE) {
+        if (failures <= FAILURES_WITHOUT_DELAY) {
             return 0;
         }
-        long doubled = DELAY_MIN.toNanos() << Math.min(failures - FREE - 1, DOUBLINGS_MAX);
+        long doubled = DELAY_MIN.toNanos() << Math.min(failures - FAILURES_WITHOUT_DELAY - 1, DOUBLINGS_MAX);
         return Math.min(doubled, DELAY_MAX.toNanos());
     }
 

@@ -51,19 +51,19 @@ final class PasswordChecks {
      * because, after a password change, programs on one machine may send both the old and the new password. A third
      * suggests guessing.
      */
-    private static final int RIVALS_MAX = 2;
+    private static final int CONCURRENT_ATTEMPTS_MAX = 2;
 
     private static final long IDLE_SECONDS = 10;
 
     private final AccessPolicy policy;
-    private final ExternalUsers others;
+    private final ExternalUsers externalUsers;
     private final LoginThrottle loginThrottle;
     private final ThreadPoolExecutor checks;
 
     /**
      * Checks in progress. Concurrent calls with the same credentials share one check, so they do not fill the queue.
      */
-    private final Map<Attempt, CompletableFuture<Identity>> underWay = new ConcurrentHashMap<>();
+    private final Map<Attempt, CompletableFuture<Identity>> inProgress = new ConcurrentHashMap<>();
 
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
@@ -72,9 +72,9 @@ final class PasswordChecks {
 
     private record Attempt(String user, CharBuffer password, String address) {}
 
-    PasswordChecks(AccessPolicy policy, ExternalUsers others, LongSupplier nanoClock) {
+    PasswordChecks(AccessPolicy policy, ExternalUsers externalUsers, LongSupplier nanoClock) {
         this.policy = policy;
-        this.others = others;
+        this.externalUsers = externalUsers;
         this.loginThrottle = new LoginThrottle(nanoClock);
         this.checks = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
@@ -93,9 +93,9 @@ final class PasswordChecks {
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
      */
     CompletableFuture<Identity> check(String user, char[] password, String address) {
-        loginThrottle.requireTurn(address);
+        loginThrottle.requireNotThrottled(address);
         Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
-        requireFewRivals(attempt);
+        limitConcurrentAttempts(attempt);
         if (!calls.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
@@ -103,9 +103,9 @@ final class PasswordChecks {
                     .retryAfter(BUSY_RETRY);
         }
         CompletableFuture<Identity> check =
-                underWay.computeIfAbsent(attempt, first -> inTurn(() -> checkNow(user, password, address)));
+                inProgress.computeIfAbsent(attempt, first -> enqueue(() -> checkNow(user, password, address)));
         return check.whenComplete((identity, failure) -> {
-            underWay.remove(attempt, check);
+            inProgress.remove(attempt, check);
             calls.release();
         });
     }
@@ -114,11 +114,11 @@ final class PasswordChecks {
      * Limits concurrent attempts per user and address. Otherwise an attacker could fill the queue before the first
      * failure triggers the login throttle.
      */
-    private void requireFewRivals(Attempt attempt) {
-        long rivals = underWay.keySet().stream()
+    private void limitConcurrentAttempts(Attempt attempt) {
+        long concurrentAttempts = inProgress.keySet().stream()
                 .filter(other -> other.user.equals(attempt.user) && other.address.equals(attempt.address))
                 .count();
-        if (rivals >= RIVALS_MAX && !underWay.containsKey(attempt)) {
+        if (concurrentAttempts >= CONCURRENT_ATTEMPTS_MAX && !inProgress.containsKey(attempt)) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
                             "other passwords of this user from this address are being checked; try again")
@@ -134,10 +134,10 @@ final class PasswordChecks {
                     "password: found %d characters, expected 1 to %d".formatted(password.length(), Passwords.CHARS_MAX),
                     Map.of("field", "password"));
         }
-        return inTurn(() -> Passwords.hash(password.toCharArray()));
+        return enqueue(() -> Passwords.hash(password.toCharArray()));
     }
 
-    private <T> CompletableFuture<T> inTurn(Supplier<T> work) {
+    private <T> CompletableFuture<T> enqueue(Supplier<T> work) {
         try {
             return CompletableFuture.supplyAsync(work, checks);
         } catch (RejectedExecutionException e) {
@@ -149,7 +149,7 @@ final class PasswordChecks {
 
     private Identity checkNow(String user, char[] password, String address) {
         // Check the throttle again, because other attempts from this address may have failed while this one was queued.
-        loginThrottle.requireTurn(address);
+        loginThrottle.requireNotThrottled(address);
         Identity identity = find(user, password).orElseThrow(() -> {
             loginThrottle.failed(address, user);
             return wrong();
@@ -161,16 +161,16 @@ final class PasswordChecks {
     private Optional<Identity> find(String user, char[] password) {
         Optional<User> known = policy.user(user);
         if (known.isEmpty()) {
-            Optional<Identity> other = findElsewhere(user, password);
+            Optional<Identity> other = findExternal(user, password);
             if (other.isEmpty()) {
                 // Take as long as a real check, so that the response time does not reveal which users exist.
-                Passwords.matchNobody(password);
+                Passwords.checkDummyHash(password);
             }
             return other;
         }
         Optional<String> hash = known.get().passwordHash();
         if (hash.isEmpty()) {
-            Passwords.matchNobody(password);
+            Passwords.checkDummyHash(password);
             return Optional.empty();
         }
         return Passwords.matches(password, hash.get())
@@ -182,9 +182,9 @@ final class PasswordChecks {
      * Checks the password with the identity stores. A store failure is treated as a wrong password, because a different
      * error would reveal that the user does not exist in mq.
      */
-    private Optional<Identity> findElsewhere(String user, char[] password) {
+    private Optional<Identity> findExternal(String user, char[] password) {
         try {
-            Optional<Identity> found = others.find(user, password);
+            Optional<Identity> found = externalUsers.find(user, password);
             isStoreFailing = false;
             return found;
         } catch (RuntimeException e) {

@@ -56,7 +56,7 @@ public final class QueueSession {
         authorizer.require(Operation.CONSUME, Kind.GROUP, group);
     }
 
-    private void requireMover(String topic, String group) {
+    private void requireSeekPermission(String topic, String group) {
         authorizer.require(Operation.SEEK, Kind.GROUP, group);
         authorizer.requireVisible(Kind.TOPIC, topic);
     }
@@ -72,7 +72,7 @@ public final class QueueSession {
 
     private <T> CompletableFuture<T> move(
             String action, String topic, String group, Function<QueueOperations, CompletableFuture<T>> change) {
-        requireMover(topic, group);
+        requireSeekPermission(topic, group);
         return audited(action, group, () -> change.apply(broker.queues().operations()));
     }
 
@@ -225,7 +225,7 @@ public final class QueueSession {
     /** Authorizes and calls {@link Triage#discard}. */
     public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
         requireVisible(request.filter(), topic);
-        requireMover(topic, group);
+        requireSeekPermission(topic, group);
         Triage triage = broker.queues().operations().triage(topic, group);
         return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
     }

@@ -92,7 +92,7 @@ public final class Session {
     <T> CompletableFuture<T> whileAllowed(Runnable check, Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         check.run();
         requireConsumeQuota();
-        return authorizer == Authorizer.FREE
+        return authorizer == Authorizer.ALLOW_ALL
                 ? call.get()
                 : sessions.waitingCalls().guard(call.get(), check, discard);
     }

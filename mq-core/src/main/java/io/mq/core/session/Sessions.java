@@ -44,7 +44,7 @@ public final class Sessions {
     private final CertificateUsers certificateUsers;
     private final TrustedProxies proxies;
     private final Predicate<List<X509Certificate>> isNode;
-    private final ExternalUsers others;
+    private final ExternalUsers externalUsers;
     private final AccessPolicy policy;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -56,7 +56,7 @@ public final class Sessions {
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
     /** The session that all callers share if authentication is off. */
-    private final Session free;
+    private final Session unrestricted;
 
     private final Accounts accounts;
 
@@ -68,7 +68,7 @@ public final class Sessions {
             Broker broker,
             SessionConfig config,
             Predicate<List<X509Certificate>> isNode,
-            ExternalUsers others,
+            ExternalUsers externalUsers,
             Audit audit,
             SessionPlatform platform) {
         this.broker = broker;
@@ -76,16 +76,16 @@ public final class Sessions {
         this.certificateUsers = config.certificateUsers();
         this.proxies = config.proxies();
         this.isNode = isNode;
-        this.others = others;
+        this.externalUsers = externalUsers;
         this.policy = broker.accessEntries().policy();
         this.clock = platform.clock();
         this.random = platform.random();
-        this.passwords = new PasswordChecks(policy, others, platform.nanoClock());
+        this.passwords = new PasswordChecks(policy, externalUsers, platform.nanoClock());
         this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
         this.accounts = new Accounts(platform.nanoClock());
         this.audit = audit;
         this.createdTopics = new CreatedTopics(broker);
-        this.free = new Session(this, broker, Authorizer.FREE, new AuditTrail(Audit.NONE, clock, ""), null);
+        this.unrestricted = new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
     }
 
     /** Returns whether authentication is enabled, either as optional or as required. */
@@ -110,18 +110,18 @@ public final class Sessions {
         if (isOn()) {
             throw new IllegalStateException("a call bypassed the authentication filter");
         }
-        return free;
+        return unrestricted;
     }
 
     /** Returns an anonymous session for a health probe, which needs no credentials. */
     public Session ofProbe() {
-        return isOn() ? ofNobody("") : free;
+        return isOn() ? ofAnonymous("") : unrestricted;
     }
 
-    private Session ofNobody(String address) {
+    private Session ofAnonymous(String address) {
         return mode == SignIn.REQUIRED
                 ? session(Identity.NOBODY, address)
-                : new Session(this, broker, Authorizer.FREE, new AuditTrail(audit, clock, address), null);
+                : new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(audit, clock, address), null);
     }
 
     private Session session(Identity identity, String address) {
@@ -155,7 +155,7 @@ public final class Sessions {
      */
     public CompletableFuture<Session> signIn(Credentials credentials) {
         if (!isOn()) {
-            return CompletableFuture.completedFuture(free);
+            return CompletableFuture.completedFuture(unrestricted);
         }
         CompletableFuture<Session> session;
         try {
@@ -194,8 +194,8 @@ public final class Sessions {
 
     private void failed(String address, Throwable why) {
         metrics.failed();
-        boolean isSentAway = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
-        if (!isSentAway) {
+        boolean isThrottled = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
+        if (!isThrottled) {
             // Throttled attempts are not audited, because an attacker could flood the audit log with them.
             audit.add(new Audit.Event(
                     clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, why.getMessage()));
@@ -209,13 +209,13 @@ public final class Sessions {
             return CompletableFuture.completedFuture(credentials
                     .forwardedCaller()
                     .map(this::ofForwarded)
-                    .orElseGet(() -> ofNobody(credentials.address())));
+                    .orElseGet(() -> ofAnonymous(credentials.address())));
         }
         if (credentials.areNone()) {
             if (mode == SignIn.OPTIONAL) {
                 metrics.anonymous(credentials.address());
             }
-            return CompletableFuture.completedFuture(ofNobody(credentials.address()));
+            return CompletableFuture.completedFuture(ofAnonymous(credentials.address()));
         }
         return identify(credentials).thenApply(identity -> session(identity, credentials.address()));
     }
@@ -225,7 +225,7 @@ public final class Sessions {
         try {
             ForwardedCaller caller = ForwardedCaller.decode(header);
             return caller.identity().equals(Identity.NOBODY)
-                    ? ofNobody(caller.address())
+                    ? ofAnonymous(caller.address())
                     : session(untilNewPassword(caller.identity()), caller.address());
         } catch (IllegalArgumentException e) {
             throw BrokerException.of(
@@ -253,7 +253,7 @@ public final class Sessions {
                     ofCertificate(credentials.certificates().get(0)));
         }
         String header = credentials.authorization().get();
-        Optional<Identity> known = knownHeaders.find(header).filter(this::isGood);
+        Optional<Identity> known = knownHeaders.find(header).filter(this::isValid);
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
@@ -270,17 +270,17 @@ public final class Sessions {
         String token = ((AuthorizationHeader.Bearer) authorization).token();
         return token.startsWith(AccessToken.PREFIX)
                 ? CompletableFuture.completedFuture(ofToken(token))
-                : others.verify(token);
+                : externalUsers.verify(token);
     }
 
-    private boolean isGood(Identity identity) {
+    private boolean isValid(Identity identity) {
         return identity.caller(policy, clock.instant()).isPresent();
     }
 
     private Identity ofToken(String token) {
         return policy.tokenByHash(AccessToken.hash(token))
                 .map(found -> Identity.ofToken(found))
-                .filter(this::isGood)
+                .filter(this::isValid)
                 .orElseThrow(AuthorizationHeader::unknownToken);
     }
 
@@ -342,11 +342,11 @@ public final class Sessions {
      * Ends streams and long polls that are no longer authorized, and removes idle accounts. Must be called about once a
      * second.
      */
-    public void endLost() {
+    public void endUnauthorized() {
         accounts.removeIdle(
                 () -> longLived.keySet().stream().map(Session::account).collect(Collectors.toSet()));
         waitingCalls.endRevoked();
-        longLived.forEach((session, end) -> session.authorizer().lost().ifPresent(reason -> {
+        longLived.forEach((session, end) -> session.authorizer().reauthorize().ifPresent(reason -> {
             if (longLived.remove(session) != null) {
                 end(end, reason);
             }

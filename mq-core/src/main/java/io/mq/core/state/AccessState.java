@@ -35,14 +35,14 @@ public final class AccessState implements StatePart {
     private Boolean put(PutAccessEntryCommand command) {
         AccessEntry.Key key = command.entry().key();
         Optional<AccessEntry> before = policy.find(key);
-        boolean isThere = before.isPresent();
-        if (isThere && command.expected() == Expected.NOTHING) {
+        boolean exists = before.isPresent();
+        if (exists && command.expected() == Expected.NOTHING) {
             throw refused(Reason.USER_EXISTS, key, "already exists");
         }
-        if (!isThere && command.expected() == Expected.SOMETHING) {
+        if (!exists && command.expected() == Expected.SOMETHING) {
             throw refused(Reason.USER_NOT_FOUND, key, "does not exist");
         }
-        if (isMadeAlready(command.entry())) {
+        if (isDuplicateInitialAdmin(command.entry())) {
             return false;
         }
         AccessEntry entry =
@@ -50,14 +50,14 @@ public final class AccessState implements StatePart {
         requireOwner(entry);
         policy.put(entry);
         changes.put(key, entry);
-        return !isThere;
+        return !exists;
     }
 
     /**
      * Returns whether this entry would create the administrator from {@code mq secure} a second time. A lagging node
      * may submit such a duplicate. It must be ignored, because it would undo later changes to the password or roles.
      */
-    private boolean isMadeAlready(AccessEntry entry) {
+    private boolean isDuplicateInitialAdmin(AccessEntry entry) {
         if (entry.key().type() != AccessEntry.Type.USER) {
             return false;
         }

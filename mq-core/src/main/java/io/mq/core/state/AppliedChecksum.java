@@ -53,7 +53,7 @@ public final class AppliedChecksum implements StatePart {
     private long checksum;
 
     /** A hash of the command results of the entry being applied. Reset after each entry and at each checkpoint. */
-    private long answers;
+    private long resultsHash;
 
     private boolean hasChanged;
 
@@ -76,42 +76,42 @@ public final class AppliedChecksum implements StatePart {
      * Mixes the offsets, counts and states in a command's result into the hash. Avoids {@code hashCode()}, which
      * differs between JVMs for records and enums.
      */
-    void answered(Object answer) {
-        if (answer instanceof Appended appended) {
-            answers = mix(answers, appended.baseOffset());
-        } else if (answer instanceof Granted granted) {
-            answers = mix(mix(answers, granted.offset()), granted.attempt());
-        } else if (answer instanceof List<?> list) {
-            answers = mix(answers, list.size());
-            list.forEach(this::answered);
-        } else if (answer instanceof Optional<?> optional) {
-            answered(optional.orElse(null));
+    void addResult(Object result) {
+        if (result instanceof Appended appended) {
+            resultsHash = mix(resultsHash, appended.baseOffset());
+        } else if (result instanceof Granted granted) {
+            resultsHash = mix(mix(resultsHash, granted.offset()), granted.attempt());
+        } else if (result instanceof List<?> list) {
+            resultsHash = mix(resultsHash, list.size());
+            list.forEach(this::addResult);
+        } else if (result instanceof Optional<?> optional) {
+            addResult(optional.orElse(null));
         } else {
-            answers = mix(answers, numberOf(answer));
+            resultsHash = mix(resultsHash, numberOf(result));
         }
     }
 
-    private static long numberOf(Object answer) {
-        if (answer instanceof Number number) {
+    private static long numberOf(Object result) {
+        if (result instanceof Number number) {
             return number.longValue();
-        } else if (answer instanceof Boolean flag) {
+        } else if (result instanceof Boolean flag) {
             return flag ? 1 : 0;
-        } else if (answer instanceof Committed committed) {
+        } else if (result instanceof Committed committed) {
             return committed.offset();
-        } else if (answer instanceof Advanced advanced) {
+        } else if (result instanceof Advanced advanced) {
             return advanced.logStart();
         }
-        return answer instanceof Enum<?> constant ? constant.name().hashCode() : 0;
+        return result instanceof Enum<?> constant ? constant.name().hashCode() : 0;
     }
 
-    void refused() {
-        answers = mix(answers, -1);
+    void addRejection() {
+        resultsHash = mix(resultsHash, -1);
     }
 
     /** Mixes an applied entry's index, its CRC and its commands' results into the checksum. */
     synchronized void entryApplied(long entryIndex, int crc) {
         if (level.level() >= FeatureLevels.RELEASE_0_4) {
-            checksum = mix(mix(mix(checksum, entryIndex), crc), answers);
+            checksum = mix(mix(mix(checksum, entryIndex), crc), resultsHash);
             if (entryIndex / SAMPLE_ENTRIES != index / SAMPLE_ENTRIES) {
                 samples.put(entryIndex, checksum);
             }
@@ -121,7 +121,7 @@ public final class AppliedChecksum implements StatePart {
             index = entryIndex;
             hasChanged = true;
         }
-        answers = 0;
+        resultsHash = 0;
     }
 
     /**
@@ -147,12 +147,12 @@ public final class AppliedChecksum implements StatePart {
     @Override
     public synchronized void takeChanges(StateDelta.Builder delta) {
         if (hasChanged) {
-            level.keep(NUMBER, checksum);
+            level.putNumber(NUMBER, checksum);
         }
         hasChanged = false;
         // Discard the results of commands that were applied outside a Raft entry, because other replicas do not have
         // them. Such results arise when a single node replays its local journal before it forms a cluster.
-        answers = 0;
+        resultsHash = 0;
     }
 
     @Override

@@ -130,7 +130,7 @@ public final class Backlogs implements StatePart, LogUser {
                         Map.of("consumer_group", queue.group())));
         add(backlog);
         R answer = change.apply(backlog);
-        offsets.follow(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
+        offsets.updateQueueOffset(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
         changed(backlog);
         return answer;
     }
@@ -151,7 +151,7 @@ public final class Backlogs implements StatePart, LogUser {
         return true;
     }
 
-    void sought(QueueId queue, long offset) {
+    void onSeek(QueueId queue, long offset) {
         Backlog backlog = byId.get(queue);
         if (backlog != null) {
             backlog.seek(offset);

@@ -59,10 +59,10 @@ public final class Catalog implements StatePart {
 
     /** Returns the topic with the given id, or throws a {@link BrokerException} with {@link Reason#TOPIC_NOT_FOUND}. */
     Topic require(int id) {
-        return find(id).orElseThrow(Catalog::gone);
+        return find(id).orElseThrow(Catalog::deletedDuringCall);
     }
 
-    static BrokerException gone() {
+    static BrokerException deletedDuringCall() {
         return BrokerException.of(Reason.TOPIC_NOT_FOUND, "the topic was deleted while this call was in progress");
     }
 
@@ -183,12 +183,12 @@ public final class Catalog implements StatePart {
 
     private Topic put(Topic topic) throws IOException {
         int partitions = find(topic.id()).map(Topic::partitions).orElse(0);
-        Optional<Topic> namesake = find(topic.name()).filter(other -> other.id() != topic.id());
-        if (namesake.isPresent() && namesake.get().id() > topic.id()) {
+        Optional<Topic> sameName = find(topic.name()).filter(other -> other.id() != topic.id());
+        if (sameName.isPresent() && sameName.get().id() > topic.id()) {
             // The command is stale: the topic has since been deleted and recreated with a higher id.
-            return namesake.get();
+            return sameName.get();
         }
-        namesake.ifPresent(this::delete);
+        sameName.ifPresent(this::delete);
         // Commands can arrive out of order, so never reduce the partition count.
         Topic widest = partitions > topic.partitions() ? require(topic.id()) : topic;
         return change(widest.with(widest.partitions(), topic.config()), partitions);
@@ -201,7 +201,7 @@ public final class Catalog implements StatePart {
         for (StatePart part : parts) {
             part.addPartitions(topic, partitionsBefore);
         }
-        show(topic);
+        addToIndexes(topic);
         changes.put(topic.id(), topic);
         if (topic.config().lifetime().isSet()) {
             lifetimes.put(topic.id(), topic.config().lifetime());
@@ -210,7 +210,7 @@ public final class Catalog implements StatePart {
         return topic;
     }
 
-    private void show(Topic topic) {
+    private void addToIndexes(Topic topic) {
         byId.put(topic.id(), topic);
         byName.put(topic.name(), topic);
     }
@@ -238,7 +238,7 @@ public final class Catalog implements StatePart {
     @Override
     public void load(StateImage image) {
         nextId = image.nextTopicId();
-        topicsOf(image).forEach(this::show);
+        topicsOf(image).forEach(this::addToIndexes);
     }
 
     /** Returns a checkpoint's topics, joined with their placements and lifetimes from the other tables. */

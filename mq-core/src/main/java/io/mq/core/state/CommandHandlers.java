@@ -17,8 +17,8 @@ final class CommandHandlers {
 
     private final Map<Class<?>, CommandHandler<?, ?>> byCommand = new HashMap<>();
 
-    <R, C extends Command<R>> CommandHandlers on(Class<C> command, CommandHandler<C, R> rule) {
-        if (byCommand.putIfAbsent(command, rule) != null) {
+    <R, C extends Command<R>> CommandHandlers on(Class<C> command, CommandHandler<C, R> handler) {
+        if (byCommand.putIfAbsent(command, handler) != null) {
             throw new IllegalStateException("two parts of the state have a handler for " + command.getSimpleName());
         }
         return this;

@@ -35,7 +35,7 @@ public final class FeatureLevel implements StatePart {
         requireKnown(command.level());
         if (command.level() > level) {
             level = command.level();
-            keep(LEVEL, level);
+            putNumber(LEVEL, level);
         }
         return level;
     }
@@ -50,7 +50,7 @@ public final class FeatureLevel implements StatePart {
     }
 
     /** Records a named number, to be saved in {@link #NUMBERS} by the next checkpoint. */
-    void keep(String name, long number) {
+    void putNumber(String name, long number) {
         changes.put(name, number);
     }
 

@@ -164,7 +164,7 @@ public final class GroupOffsets implements StatePart {
                     new GroupOffset(command.group(), target.partition(), target.offset(), "", command.soughtAt());
             change(offset);
             generations.end(offset.key());
-            backlogs.get().sought(new QueueId(command.group(), target.partition()), target.offset());
+            backlogs.get().onSeek(new QueueId(command.group(), target.partition()), target.offset());
             sought.add(new Sought(
                     target.partition().partition(),
                     present.map(p -> OptionalLong.of(p.offset())).orElse(OptionalLong.empty()),
@@ -192,7 +192,7 @@ public final class GroupOffsets implements StatePart {
     }
 
     /** Updates a queue group's committed offset, which tracks the group's oldest unsettled message. */
-    void follow(QueueId queue, long offset, Instant at) {
+    void updateQueueOffset(QueueId queue, long offset, Instant at) {
         if (find(queue.group(), queue.partition())
                 .filter(present -> present.offset() != offset)
                 .isPresent()) {

@@ -93,7 +93,7 @@ public final class Logs implements StatePart {
 
     /** Returns a partition's log, or throws a {@link BrokerException} with {@link Reason#TOPIC_NOT_FOUND}. */
     SegmentLog require(PartitionId partition) {
-        return find(partition).orElseThrow(Catalog::gone);
+        return find(partition).orElseThrow(Catalog::deletedDuringCall);
     }
 
     @Override

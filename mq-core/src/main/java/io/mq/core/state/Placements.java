@@ -23,7 +23,7 @@ public final class Placements implements StatePart {
         this.level = level;
     }
 
-    private boolean areKept() {
+    private boolean isCheckpointed() {
         return level.level() >= FeatureLevels.SCALE_OUT;
     }
 
@@ -42,7 +42,7 @@ public final class Placements implements StatePart {
     @Override
     public void removeTopic(Topic topic) {
         unsaved.remove(topic.id());
-        if (topic.shards() > 1 && areKept()) {
+        if (topic.shards() > 1 && isCheckpointed()) {
             changes.remove(topic.id());
         }
     }
@@ -55,7 +55,7 @@ public final class Placements implements StatePart {
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
-        if (areKept()) {
+        if (isCheckpointed()) {
             unsaved.forEach(changes::put);
             unsaved.clear();
         }

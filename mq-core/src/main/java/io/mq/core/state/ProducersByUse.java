@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * An index of producers by last-used time, in buckets of {@link #GRAIN_MILLIS}. It allows idle producers to be found
+ * An index of producers by last-used time, in buckets of {@link #BUCKET_MILLIS}. It allows idle producers to be found
  * without scanning all producers. Modified by one thread; any thread may read.
  */
 final class ProducersByUse {
@@ -18,13 +18,13 @@ final class ProducersByUse {
      * The bucket width. A busy producer changes buckets once a minute instead of with every batch. The imprecision is
      * negligible, because producers expire only after days.
      */
-    static final long GRAIN_MILLIS = 60_000;
+    static final long BUCKET_MILLIS = 60_000;
 
     /** Producer ids by the minute of their last use. Invariant: no set is empty. */
     private final NavigableMap<Long, Set<Long>> byMinute = new ConcurrentSkipListMap<>();
 
     private static long minute(long millis) {
-        return Math.floorDiv(millis, GRAIN_MILLIS);
+        return Math.floorDiv(millis, BUCKET_MILLIS);
     }
 
     /** Moves a producer to the bucket of its last-used time. {@code before} is null for a new producer. */

@@ -212,10 +212,10 @@ public final class ShardState implements StateMachine {
     public <R> R apply(long index, Command<R> command) {
         try {
             R answer = handlers.apply(command);
-            checksum.answered(answer);
+            checksum.addResult(answer);
             return answer;
         } catch (BrokerException refusal) {
-            checksum.refused();
+            checksum.addRejection();
             throw refusal;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -263,7 +263,7 @@ public final class StateView {
     }
 
     /** Returns whether a group has an offset in every partition of a topic. */
-    public boolean hasBegunEverywhere(String group, Topic topic) {
+    public boolean hasOffsetsInAllPartitions(String group, Topic topic) {
         return IntStream.range(0, topic.partitions())
                 .allMatch(partition -> offset(group, topic.partition(partition)).isPresent());
     }

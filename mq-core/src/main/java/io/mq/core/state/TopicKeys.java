@@ -114,7 +114,7 @@ public final class TopicKeys implements StatePart {
     long use(long id) {
         long before = masterKeyId;
         masterKeyId = id;
-        numbers.keep(MASTER_KEY, id);
+        numbers.putNumber(MASTER_KEY, id);
         return before;
     }
 

@@ -43,14 +43,14 @@ public final class DataDirectory implements Closeable {
     /** The format version of the data directory. Increment it for any change that an older mq could not read. */
     static final int FORMAT = 1;
 
-    private static final String STAMP = "node.properties";
+    private static final String NODE_PROPERTIES = "node.properties";
     private static final String LOCK = "lock";
 
     /**
      * The files and directories that may exist in a new data directory before {@code node.properties} is written. Any
      * other entry means that the directory does not belong to mq.
      */
-    private static final Set<String> BEFORE_STAMP = Set.of(LOCK, STAMP + ".tmp", "runtime", "security", "lost+found");
+    private static final Set<String> ALLOWED_IN_NEW_DIRECTORY = Set.of(LOCK, NODE_PROPERTIES + ".tmp", "runtime", "security", "lost+found");
 
     private final Disk disk;
     private final Path root;
@@ -74,14 +74,14 @@ public final class DataDirectory implements Closeable {
         Closeable lock = null;
         try {
             // Check before locking, so that no lock file is created in a directory that does not belong to mq.
-            requireOurs(disk, root);
+            requireMqDirectory(disk, root);
             disk.createDirectories(root);
             lock = disk.tryLock(root.resolve(LOCK))
                     .orElseThrow(() -> new StartupException(
                             StartupFailure.DATA_DIRECTORY_IN_USE,
                             "the data directory %s is in use by another mq process; stop it or choose another --data-dir"
                                     .formatted(root)));
-            return new DataDirectory(disk, root, lock, readOrWriteStamp(disk, root, newNodeId, now));
+            return new DataDirectory(disk, root, lock, readOrCreateNodeId(disk, root, newNodeId, now));
         } catch (DiskFullException e) {
             throw closing(lock, new StartupException(StartupFailure.DISK_FULL, e.getMessage(), e));
         } catch (IOException e) {
@@ -114,73 +114,73 @@ public final class DataDirectory implements Closeable {
      * @throws StartupException if the path is not a data directory, or was written by a newer version of mq
      */
     public static String nodeId(Disk disk, Path root) throws IOException {
-        Path stamp = root.resolve(STAMP);
-        if (!disk.exists(stamp)) {
+        Path propertiesFile = root.resolve(NODE_PROPERTIES);
+        if (!disk.exists(propertiesFile)) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
                     "%s has no %s, so it is not an mq data directory; specify the directory that a node was started with"
-                            .formatted(root, STAMP));
+                            .formatted(root, NODE_PROPERTIES));
         }
-        return readStamp(disk, stamp);
+        return readNodeId(disk, propertiesFile);
     }
 
-    private static void requireOurs(Disk disk, Path root) throws IOException {
-        Path stamp = root.resolve(STAMP);
-        if (disk.exists(stamp)) {
-            readStamp(disk, stamp);
+    private static void requireMqDirectory(Disk disk, Path root) throws IOException {
+        Path propertiesFile = root.resolve(NODE_PROPERTIES);
+        if (disk.exists(propertiesFile)) {
+            readNodeId(disk, propertiesFile);
         } else {
-            requireNothingForeign(disk, root);
+            requireNoUnrelatedFiles(disk, root);
         }
     }
 
-    private static String readOrWriteStamp(Disk disk, Path root, Supplier<String> newNodeId, Instant now)
+    private static String readOrCreateNodeId(Disk disk, Path root, Supplier<String> newNodeId, Instant now)
             throws IOException {
-        Path stamp = root.resolve(STAMP);
-        if (disk.exists(stamp)) {
-            return readStamp(disk, stamp);
+        Path propertiesFile = root.resolve(NODE_PROPERTIES);
+        if (disk.exists(propertiesFile)) {
+            return readNodeId(disk, propertiesFile);
         }
         String nodeId = newNodeId.get();
         String content = "format=%d%nnode-id=%s%ncreated=%s%n".formatted(FORMAT, nodeId, now);
-        disk.replace(stamp, content.getBytes(StandardCharsets.UTF_8));
+        disk.replace(propertiesFile, content.getBytes(StandardCharsets.UTF_8));
         return nodeId;
     }
 
-    private static String readStamp(Disk disk, Path stamp) throws IOException {
+    private static String readNodeId(Disk disk, Path propertiesFile) throws IOException {
         Properties properties;
         try {
-            properties = PropertiesFile.read(disk, stamp);
+            properties = PropertiesFile.read(disk, propertiesFile);
         } catch (IllegalArgumentException e) {
-            throw damaged(stamp);
+            throw damaged(propertiesFile);
         }
         String format = properties.getProperty("format", "");
         String nodeId = properties.getProperty("node-id", "");
         if (!format.matches("\\d{1,9}") || nodeId.isEmpty()) {
-            throw damaged(stamp);
+            throw damaged(propertiesFile);
         }
         if (Integer.parseInt(format) > FORMAT) {
             throw new StartupException(
                     StartupFailure.NEWER_DATA_FORMAT,
                     "%s has data format %s, but this mq reads up to %d; start the newer mq that wrote it"
-                            .formatted(stamp, format, FORMAT));
+                            .formatted(propertiesFile, format, FORMAT));
         }
         return nodeId;
     }
 
-    private static StartupException damaged(Path stamp) {
+    private static StartupException damaged(Path propertiesFile) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                "%s is damaged: expected the keys format and node-id; restore it from a copy".formatted(stamp));
+                "%s is damaged: expected the keys format and node-id; restore it from a copy".formatted(propertiesFile));
     }
 
-    private static void requireNothingForeign(Disk disk, Path root) throws IOException {
+    private static void requireNoUnrelatedFiles(Disk disk, Path root) throws IOException {
         Optional<Path> foreign = disk.list(root).stream()
-                .filter(entry -> !BEFORE_STAMP.contains(entry.getFileName().toString()))
+                .filter(entry -> !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
                 .findFirst();
         if (foreign.isPresent()) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
                     "%s is not empty (%s) and has no %s, so it is not an mq data directory; choose another --data-dir, or restore that file if a node has stored its data here"
-                            .formatted(root, foreign.get().getFileName(), STAMP));
+                            .formatted(root, foreign.get().getFileName(), NODE_PROPERTIES));
         }
     }
 

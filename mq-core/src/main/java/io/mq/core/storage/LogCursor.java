@@ -43,7 +43,7 @@ public final class LogCursor {
     }
 
     /** Discards the cached file position, which may be stale. Returns whether a position was cached. */
-    boolean forgetPlace() {
+    boolean clearCachedPosition() {
         boolean wasKnown = segmentBase != NO_HINT;
         segmentBase = NO_HINT;
         return wasKnown;

@@ -11,15 +11,15 @@ public final class LogPiece {
     private final long bytes;
 
     /** The next segment, or null if this is the last non-empty segment. */
-    private final LogSegment follower;
+    private final LogSegment nextSegment;
 
     private final long maxTimeMillis;
 
-    LogPiece(LogSegment segment, long nextOffset, long bytes, LogSegment follower, long maxTimeMillis) {
+    LogPiece(LogSegment segment, long nextOffset, long bytes, LogSegment nextSegment, long maxTimeMillis) {
         this.segment = segment;
         this.nextOffset = nextOffset;
         this.bytes = bytes;
-        this.follower = follower;
+        this.nextSegment = nextSegment;
         this.maxTimeMillis = maxTimeMillis;
     }
 
@@ -35,7 +35,7 @@ public final class LogPiece {
 
     /** Returns whether all records in this segment were appended before the given time. May read from disk. */
     public boolean isOlderThan(long timeMillis) throws IOException {
-        long next = follower == null ? maxTimeMillis : follower.firstAppendTime();
+        long next = nextSegment == null ? maxTimeMillis : nextSegment.firstAppendTime();
         return next < timeMillis && !hasRecordFrom(timeMillis);
     }
 

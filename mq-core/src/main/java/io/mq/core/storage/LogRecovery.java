@@ -102,15 +102,15 @@ final class LogRecovery {
                     0,
                     "the oldest segment starts at offset %d, but the log at %d".formatted(oldest.baseOffset(), start));
         }
-        return hasTail || !leftovers.isEmpty() ? cutBack(segments) : 0;
+        return hasTail || !leftovers.isEmpty() ? truncateTail(segments) : 0;
     }
 
-    private long cutBack(LogSegment[] segments) throws IOException {
+    private long truncateTail(LogSegment[] segments) throws IOException {
         long cutBytes = 0;
         for (LogSegment segment : segments) {
             if (segment.baseOffset() >= checkpoint.activeBase()) {
                 cutBytes += Math.max(0, sizeOnDisk(segment) - segment.reserved());
-                segment.cutBack();
+                segment.truncateTail();
                 leftovers.remove(segment.baseOffset());
             }
         }

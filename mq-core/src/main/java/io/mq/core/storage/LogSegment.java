@@ -43,7 +43,7 @@ final class LogSegment {
     private int reserved;
 
     /** Whether the file's directory entry has been fsynced. */
-    private volatile boolean isNameForced;
+    private volatile boolean isDirectoryEntryForced;
 
     /** Whether the segment is closed to further appends. Used only by the writer. */
     private boolean isSealed;
@@ -61,9 +61,9 @@ final class LogSegment {
      * The indexes of this segment while it is being written. Set to null when the segment is complete, to save memory.
      * Lookups then open the indexes on demand.
      */
-    private volatile SegmentIndexes growing;
+    private volatile SegmentIndexes activeIndexes;
 
-    private LogSegment(OpenFiles files, Path directory, long baseOffset, int size, SegmentIndexes growing) {
+    private LogSegment(OpenFiles files, Path directory, long baseOffset, int size, SegmentIndexes activeIndexes) {
         this.files = files;
         this.directory = directory;
         this.file = logFile(directory, baseOffset);
@@ -73,8 +73,8 @@ final class LogSegment {
         this.reserved = size;
         // A checkpoint has already fsynced the existing bytes and the file's directory entry.
         this.forced = size;
-        this.isNameForced = size > 0;
-        this.growing = growing;
+        this.isDirectoryEntryForced = size > 0;
+        this.activeIndexes = activeIndexes;
     }
 
     /** Creates an empty segment. Its file is created by the first write. */
@@ -90,7 +90,7 @@ final class LogSegment {
      * @param maxTime the latest append time of any record in the log so far
      */
     static LogSegment active(OpenFiles files, Path directory, long baseOffset, int size, long endOffset, long maxTime) {
-        SegmentIndexes indexes = SegmentIndexes.growing(files, directory, baseOffset, size, endOffset, maxTime);
+        SegmentIndexes indexes = SegmentIndexes.active(files, directory, baseOffset, size, endOffset, maxTime);
         return new LogSegment(files, directory, baseOffset, size, indexes);
     }
 
@@ -131,51 +131,51 @@ final class LogSegment {
 
     /** Reserves file space for a batch whose offsets have been assigned, and updates the indexes. */
     void reserve(RecordBatch batch) {
-        growing.add(reserved, batch.baseOffset(), batch.appendTimeMillis());
+        activeIndexes.add(reserved, batch.baseOffset(), batch.appendTimeMillis());
         reserved += batch.sizeInBytes();
     }
 
     /**
-     * Writes batches, in order, to the file space reserved for them. Readers do not see them until {@link #show} is
+     * Writes batches, in order, to the file space reserved for them. Readers do not see them until {@link #makeVisible} is
      * called.
      */
-    void write(List<RecordBatch> batches, ByteBuffer gather) throws IOException {
+    void write(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
         try (OpenFiles.Lease lease = files.acquireOrCreate(file)) {
             lease.markDirty();
             int position = written;
-            gather.clear();
+            writeBuffer.clear();
             for (RecordBatch batch : batches) {
-                if (batch.sizeInBytes() > gather.remaining()) {
-                    position += drain(gather, lease, position);
+                if (batch.sizeInBytes() > writeBuffer.remaining()) {
+                    position += drain(writeBuffer, lease, position);
                 }
-                if (batch.sizeInBytes() > gather.remaining()) {
+                if (batch.sizeInBytes() > writeBuffer.remaining()) {
                     lease.file().writeFully(batch.bytes(), position);
                     position += batch.sizeInBytes();
                 } else {
-                    gather.put(batch.bytes());
+                    writeBuffer.put(batch.bytes());
                 }
             }
-            written = position + drain(gather, lease, position);
+            written = position + drain(writeBuffer, lease, position);
         }
     }
 
     /** Makes all written batches visible to readers. */
-    void show() throws IOException {
+    void makeVisible() throws IOException {
         size = written;
-        growing.flushIfMany();
+        activeIndexes.flushIfMany();
         closeIndexesIfComplete();
     }
 
-    private static int drain(ByteBuffer gather, OpenFiles.Lease lease, int position) throws IOException {
-        int bytes = gather.flip().remaining();
-        lease.file().writeFully(gather, position);
-        gather.clear();
+    private static int drain(ByteBuffer writeBuffer, OpenFiles.Lease lease, int position) throws IOException {
+        int bytes = writeBuffer.flip().remaining();
+        lease.file().writeFully(writeBuffer, position);
+        writeBuffer.clear();
         return bytes;
     }
 
     /** Writes pending index entries to the index files, and fsyncs the log file. */
     void force() throws IOException {
-        SegmentIndexes indexes = growing;
+        SegmentIndexes indexes = activeIndexes;
         if (indexes != null) {
             indexes.flush();
         }
@@ -183,7 +183,7 @@ final class LogSegment {
     }
 
     /**
-     * Fsyncs the log file if it has new data. If {@link #isNameForced} is false, the file is new, and the caller must
+     * Fsyncs the log file if it has new data. If {@link #isDirectoryEntryForced} is false, the file is new, and the caller must
      * also fsync the directory.
      */
     void forceBatches() throws IOException {
@@ -197,13 +197,13 @@ final class LogSegment {
         forced = end;
     }
 
-    boolean isNameForced() {
-        return isNameForced;
+    boolean isDirectoryEntryForced() {
+        return isDirectoryEntryForced;
     }
 
     /** Records that the file's directory entry has been fsynced. */
-    void nameForced() {
-        isNameForced = true;
+    void markDirectoryEntryForced() {
+        isDirectoryEntryForced = true;
     }
 
     /** Closes the segment to further appends. */
@@ -214,8 +214,8 @@ final class LogSegment {
 
     private void closeIndexesIfComplete() throws IOException {
         if (isSealed && size == reserved) {
-            growing.flush();
-            growing = null;
+            activeIndexes.flush();
+            activeIndexes = null;
         }
     }
 
@@ -344,7 +344,7 @@ final class LogSegment {
     }
 
     private SegmentIndexes indexes(OpenFiles.Lease lease) throws IOException {
-        SegmentIndexes indexes = growing;
+        SegmentIndexes indexes = activeIndexes;
         if (indexes != null) {
             return indexes;
         }
@@ -435,16 +435,16 @@ final class LogSegment {
     /**
      * Truncates the file after the last appended batch, and drops the index entries that point into the removed data.
      */
-    void cutBack() throws IOException {
+    void truncateTail() throws IOException {
         if (!files.disk().exists(file) || files.disk().size(file) <= reserved) {
             return;
         }
         try (OpenFiles.Lease lease = files.acquire(file)) {
             lease.file().truncate(reserved);
         }
-        SegmentIndexes indexes = growing;
+        SegmentIndexes indexes = activeIndexes;
         if (indexes != null) {
-            indexes.cutBack();
+            indexes.truncateStaleEntries();
         }
     }
 

@@ -40,8 +40,8 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
      * Returns a slice with the decrypted batches. Its segment and file position still refer to the encrypted batches on
      * disk.
      */
-    public LogSlice opened(List<RecordBatch> opened, ByteBuffer openedBytes) {
-        return new LogSlice(segmentBase, position, opened, openedBytes);
+    public LogSlice withDecrypted(List<RecordBatch> decrypted, ByteBuffer decryptedBytes) {
+        return new LogSlice(segmentBase, position, decrypted, decryptedBytes);
     }
 
     static int sizeOf(List<RecordBatch> batches) {

@@ -6,19 +6,19 @@ import java.nio.ByteBuffer;
 /**
  * The resources that partition logs share. Only the state machine thread may use the write buffer and the tail cache.
  *
- * @param gather the buffer in which small batches are combined into one write
+ * @param writeBuffer the buffer in which small batches are combined into one write
  * @param tails the cache of the newest batches
  */
-public record LogStorage(OpenFiles files, ByteBuffer gather, TailCache tails) {
+public record LogStorage(OpenFiles files, ByteBuffer writeBuffer, TailCache tails) {
 
     /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
-    private static final int GATHER_BYTES = 256 << 10;
+    private static final int WRITE_BUFFER_BYTES = 256 << 10;
 
     /** @param tailBytesMax the capacity of the in-memory cache of the newest batches */
     public static LogStorage on(Disk disk, int openFilesMax, long tailBytesMax) {
         return new LogStorage(
                 new OpenFiles(disk, openFilesMax),
-                ByteBuffer.allocateDirect(GATHER_BYTES),
+                ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES),
                 new TailCache(tailBytesMax));
     }
 

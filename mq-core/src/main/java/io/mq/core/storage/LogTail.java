@@ -17,22 +17,22 @@ import java.util.function.IntFunction;
 final class LogTail {
 
     /** The cached batches, by base offset. */
-    private final ConcurrentNavigableMap<Long, Placed> batches = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<Long, CachedBatch> batches = new ConcurrentSkipListMap<>();
 
     /** A cached batch and its location in a segment. */
-    record Placed(RecordBatch batch, long segmentBase, int position) {
+    record CachedBatch(RecordBatch batch, long segmentBase, int position) {
 
-        private boolean isFollowedBy(Placed next) {
+        private boolean isFollowedBy(CachedBatch next) {
             return next.segmentBase == segmentBase && next.position == position + batch.sizeInBytes();
         }
     }
 
-    void add(Placed placed) {
-        batches.put(placed.batch.baseOffset(), placed);
+    void add(CachedBatch cached) {
+        batches.put(cached.batch.baseOffset(), cached);
     }
 
-    void remove(Placed placed) {
-        batches.remove(placed.batch.baseOffset(), placed);
+    void remove(CachedBatch cached) {
+        batches.remove(cached.batch.baseOffset(), cached);
     }
 
     /**
@@ -41,11 +41,11 @@ final class LogTail {
      * @return an empty slice if the batch with this offset is not cached, or if a cached batch is corrupt
      */
     LogSlice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
-        Map.Entry<Long, Placed> first = batches.floorEntry(offset);
+        Map.Entry<Long, CachedBatch> first = batches.floorEntry(offset);
         if (first == null || first.getValue().batch.nextOffset() <= offset) {
             return LogSlice.EMPTY;
         }
-        Placed start = first.getValue();
+        CachedBatch start = first.getValue();
         List<RecordBatch> run = runFrom(start, bytesMax);
         if (run.stream().anyMatch(batch -> batch.damage().isPresent())) {
             return LogSlice.EMPTY;
@@ -56,12 +56,12 @@ final class LogTail {
     /**
      * Collects adjacent batches, beginning with {@code start}. Stops at a gap, such as a concurrently evicted batch.
      */
-    private List<RecordBatch> runFrom(Placed start, int bytesMax) {
+    private List<RecordBatch> runFrom(CachedBatch start, int bytesMax) {
         List<RecordBatch> run = new ArrayList<>();
         run.add(start.batch);
         int bytes = start.batch.sizeInBytes();
-        Placed last = start;
-        for (Placed next : batches.tailMap(start.batch.baseOffset(), false).values()) {
+        CachedBatch last = start;
+        for (CachedBatch next : batches.tailMap(start.batch.baseOffset(), false).values()) {
             bytes += next.batch.sizeInBytes();
             if (bytes > bytesMax || !last.isFollowedBy(next)) {
                 break;

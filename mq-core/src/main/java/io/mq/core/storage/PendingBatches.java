@@ -13,17 +13,17 @@ import java.util.function.Consumer;
  */
 final class PendingBatches {
 
-    private final List<Share> shares = new ArrayList<>(2);
+    private final List<SegmentBatches> bySegment = new ArrayList<>(2);
 
     /** The pending batches of one segment. */
-    private static final class Share {
+    private static final class SegmentBatches {
         private final LogSegment segment;
         private final List<RecordBatch> batches = new ArrayList<>();
 
         /** The number of batches already written to the file. */
         private int written;
 
-        Share(LogSegment segment) {
+        SegmentBatches(LogSegment segment) {
             this.segment = segment;
         }
 
@@ -34,18 +34,18 @@ final class PendingBatches {
 
     /** Adds the next batch. Its space in the segment must already be reserved. */
     void add(LogSegment segment, RecordBatch batch) {
-        if (shares.isEmpty() || shares.get(shares.size() - 1).segment != segment) {
-            shares.add(new Share(segment));
+        if (bySegment.isEmpty() || bySegment.get(bySegment.size() - 1).segment != segment) {
+            bySegment.add(new SegmentBatches(segment));
         }
-        shares.get(shares.size() - 1).batches.add(batch);
+        bySegment.get(bySegment.size() - 1).batches.add(batch);
     }
 
     List<LogSegment> segments() {
-        return shares.stream().map(share -> share.segment).toList();
+        return bySegment.stream().map(pending -> pending.segment).toList();
     }
 
     List<RecordBatch> unwritten() {
-        return shares.stream().flatMap(share -> share.unwritten().stream()).toList();
+        return bySegment.stream().flatMap(pending -> pending.unwritten().stream()).toList();
     }
 
     /**
@@ -53,22 +53,22 @@ final class PendingBatches {
      *
      * @param onWritten called for each segment that was written to
      */
-    void write(ByteBuffer gather, Consumer<LogSegment> onWritten) throws IOException {
-        for (Share share : shares) {
-            if (!share.unwritten().isEmpty()) {
-                share.segment.write(share.unwritten(), gather);
-                onWritten.accept(share.segment);
-                share.written = share.batches.size();
+    void write(ByteBuffer writeBuffer, Consumer<LogSegment> onWritten) throws IOException {
+        for (SegmentBatches pending : bySegment) {
+            if (!pending.unwritten().isEmpty()) {
+                pending.segment.write(pending.unwritten(), writeBuffer);
+                onWritten.accept(pending.segment);
+                pending.written = pending.batches.size();
             }
         }
     }
 
     /** Makes the batches visible to readers and adds them to the tail cache. All batches must have been written. */
-    void show(LogTail tail, TailCache tails) throws IOException {
-        for (Share share : shares) {
-            int position = share.segment.size();
-            share.segment.show();
-            tails.add(tail, share.segment.baseOffset(), position, share.batches);
+    void makeVisible(LogTail tail, TailCache tails) throws IOException {
+        for (SegmentBatches pending : bySegment) {
+            int position = pending.segment.size();
+            pending.segment.makeVisible();
+            tails.add(tail, pending.segment.baseOffset(), position, pending.batches);
         }
     }
 }

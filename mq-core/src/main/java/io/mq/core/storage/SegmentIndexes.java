@@ -44,7 +44,7 @@ final class SegmentIndexes {
      * Opens the indexes of an active segment. Index entries that point beyond the segment's size or end offset are
      * discarded.
      */
-    static SegmentIndexes growing(
+    static SegmentIndexes active(
             OpenFiles files, Path directory, long segmentBase, int size, long endOffset, long maxTime) {
         return new SegmentIndexes(files, directory, segmentBase, size, endOffset, maxTime);
     }
@@ -97,9 +97,9 @@ final class SegmentIndexes {
     }
 
     /** Removes the index entries of batches that recovery has truncated from the segment. */
-    void cutBack() throws IOException {
-        offsets.cutBack();
-        times.cutBack();
+    void truncateStaleEntries() throws IOException {
+        offsets.truncateStaleEntries();
+        times.truncateStaleEntries();
     }
 
     boolean isMissing() throws IOException {

@@ -35,7 +35,7 @@ final class SegmentList {
     }
 
     /** Returns the last segment that starts at or before an offset, or the first segment if all start later. */
-    LogSegment with(long offset) {
+    LogSegment segmentFor(long offset) {
         LogSegment[] all = segments;
         int low = 0;
         int high = all.length - 1;

@@ -50,7 +50,7 @@ public final class SegmentLog {
     private volatile long maxTimeMillis;
 
     /** The appended batches that readers cannot see yet, or null if none. Used only by the state machine thread. */
-    private PendingBatches unseen;
+    private PendingBatches pending;
 
     private final LogTail tail = new LogTail();
     private final OffsetRanges withoutTtl = new OffsetRanges();
@@ -160,10 +160,10 @@ public final class SegmentLog {
         }
         batch.stamp(baseOffset, leaderEpoch);
         active.reserve(batch);
-        if (unseen == null) {
-            unseen = new PendingBatches();
+        if (pending == null) {
+            pending = new PendingBatches();
         }
-        unseen.add(active, batch);
+        pending.add(active, batch);
         maxTimeMillis = Math.max(maxTimeMillis, batch.appendTimeMillis());
         appended = batch.nextOffset();
         return baseOffset;
@@ -172,8 +172,8 @@ public final class SegmentLog {
     /** Returns the segment for a batch of this size, rolling to a new segment if the batch does not fit. */
     private LogSegment segmentFor(int bytes) throws IOException {
         LogSegment active = segments.active();
-        boolean hasRoom = active.reserved() == 0 || (long) active.reserved() + bytes <= segmentBytes;
-        return hasRoom ? active : roll();
+        boolean fits = active.reserved() == 0 || (long) active.reserved() + bytes <= segmentBytes;
+        return fits ? active : roll();
     }
 
     /**
@@ -202,14 +202,14 @@ public final class SegmentLog {
      * @return false if the disk is full, in which case the caller must retry later
      */
     public boolean reveal() throws IOException {
-        if (unseen == null) {
+        if (pending == null) {
             return true;
         }
         if (!write()) {
             return false;
         }
-        unseen.show(tail, storage.tails());
-        unseen = null;
+        pending.makeVisible(tail, storage.tails());
+        pending = null;
         end = appended;
         return true;
     }
@@ -218,7 +218,7 @@ public final class SegmentLog {
     private boolean write() throws IOException {
         try {
             createDirectory();
-            unseen.write(storage.gather(), this::addUnforced);
+            pending.write(storage.writeBuffer(), this::addUnforced);
             return true;
         } catch (DiskFullException e) {
             return false;
@@ -232,27 +232,27 @@ public final class SegmentLog {
      * @return the fsynced batches, or an empty list if they are too small or the disk is full
      */
     public List<RecordBatch> forceIntoSegment(int bytesMin) throws IOException {
-        List<RecordBatch> batches = unseen.unwritten();
+        List<RecordBatch> batches = pending.unwritten();
         if (LogSlice.sizeOf(batches) < bytesMin || !write()) {
             return List.of();
         }
-        List<LogSegment> written = unseen.segments();
+        List<LogSegment> written = pending.segments();
         for (LogSegment segment : written) {
             segment.forceBatches();
         }
-        forceNames(written);
+        forceDirectoryEntries(written);
         storage.files().requireNoFailedForce();
         return batches;
     }
 
-    private void forceNames(List<LogSegment> written) throws IOException {
+    private void forceDirectoryEntries(List<LogSegment> written) throws IOException {
         if (!isDirectoryForced && !written.isEmpty()) {
             storage.disk().forceDirectory(directory.getParent());
             isDirectoryForced = true;
         }
-        if (!written.stream().allMatch(LogSegment::isNameForced)) {
+        if (!written.stream().allMatch(LogSegment::isDirectoryEntryForced)) {
             storage.disk().forceDirectory(directory);
-            written.forEach(LogSegment::nameForced);
+            written.forEach(LogSegment::markDirectoryEntryForced);
         }
     }
 
@@ -349,7 +349,7 @@ public final class SegmentLog {
             if (!newest.isEmpty()) {
                 return newest;
             }
-            LogSegment segment = segments.with(offset);
+            LogSegment segment = segments.segmentFor(offset);
             CorruptFileException damage = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);
@@ -367,7 +367,7 @@ public final class SegmentLog {
             // The read failed, but the data may be intact: rewriting a segment changes the file positions of its
             // batches. Retry if the read used a cached position or a segment that has since been replaced. Otherwise
             // report the corruption.
-            if (!cursor.forgetPlace() && segments.isPresent(segment)) {
+            if (!cursor.clearCachedPosition() && segments.isPresent(segment)) {
                 throw damage != null ? damage : notFound(segment, offset);
             }
         }
@@ -409,8 +409,8 @@ public final class SegmentLog {
                     return Math.max(offset, start);
                 }
             } catch (NoSuchFileException e) {
-                boolean isGivenUp = i + 1 < all.length && all[i + 1].baseOffset() <= start;
-                if (!isGivenUp) {
+                boolean isExpired = i + 1 < all.length && all[i + 1].baseOffset() <= start;
+                if (!isExpired) {
                     throw e;
                 }
             } catch (CorruptFileException e) {
@@ -431,7 +431,7 @@ public final class SegmentLog {
         try {
             return offset < start || offset >= end
                     ? OptionalLong.empty()
-                    : segments.with(offset).findAppendTime(offset);
+                    : segments.segmentFor(offset).findAppendTime(offset);
         } catch (IOException e) {
             return OptionalLong.empty();
         }
@@ -445,7 +445,7 @@ public final class SegmentLog {
         try {
             return offset < start
                     ? offset + 1
-                    : segments.with(offset).findBatchEnd(offset).orElse(offset + 1);
+                    : segments.segmentFor(offset).findBatchEnd(offset).orElse(offset + 1);
         } catch (IOException e) {
             return offset + 1;
         }
@@ -487,7 +487,7 @@ public final class SegmentLog {
                 // The segment has been deleted in the meantime, so it needs no fsync.
             }
         }
-        forceNames(written);
+        forceDirectoryEntries(written);
         storage.files().requireNoFailedForce();
     }
 

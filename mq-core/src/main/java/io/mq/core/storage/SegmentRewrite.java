@@ -27,17 +27,17 @@ public final class SegmentRewrite implements Closeable {
 
     private final SegmentLog log;
     private final LogSegment segment;
-    private final UnaryOperator<RecordBatch> form;
+    private final UnaryOperator<RecordBatch> transform;
     private final Disk disk;
     private final Path path;
     private final DiskFile file;
     private final LogCursor cursor;
     private int size;
 
-    private SegmentRewrite(SegmentLog log, LogSegment segment, UnaryOperator<RecordBatch> form) throws IOException {
+    private SegmentRewrite(SegmentLog log, LogSegment segment, UnaryOperator<RecordBatch> transform) throws IOException {
         this.log = log;
         this.segment = segment;
-        this.form = form;
+        this.transform = transform;
         this.disk = log.disk();
         this.path = log.fileBeside(segment, SUFFIX);
         disk.delete(path);
@@ -61,15 +61,15 @@ public final class SegmentRewrite implements Closeable {
     /**
      * Starts rewriting the log's oldest unencrypted segment.
      *
-     * @param form transforms each batch; must preserve its offsets, record count and append time
+     * @param transform transforms each batch; must preserve its offsets, record count and append time
      * @return the rewrite, or empty if there is nothing to rewrite. Only segments that were already complete at the
      *     last checkpoint are considered.
      */
-    public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> form)
+    public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> transform)
             throws IOException {
         for (LogSegment segment : log.segments()) {
             if (segment.baseOffset() < log.completeBefore() && isPlain(segment)) {
-                return Optional.of(new SegmentRewrite(log, segment, form));
+                return Optional.of(new SegmentRewrite(log, segment, transform));
             }
         }
         return Optional.empty();
@@ -98,7 +98,7 @@ public final class SegmentRewrite implements Closeable {
             return true;
         }
         for (RecordBatch batch : slice.batches()) {
-            RecordBatch written = form.apply(batch);
+            RecordBatch written = transform.apply(batch);
             if (written.baseOffset() != batch.baseOffset() || written.nextOffset() != batch.nextOffset()) {
                 throw new IllegalStateException("offset %d was lost in the rewrite".formatted(batch.baseOffset()));
             }

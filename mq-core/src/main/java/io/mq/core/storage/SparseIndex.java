@@ -181,7 +181,7 @@ final class SparseIndex {
     }
 
     /** Truncates trailing entries that are corrupt or point beyond the end of the segment. */
-    synchronized void cutBack() throws IOException {
+    synchronized void truncateStaleEntries() throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             openIfNeeded(lease);
         } catch (NoSuchFileException e) {

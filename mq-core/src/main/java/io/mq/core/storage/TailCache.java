@@ -2,7 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Slices;
-import io.mq.core.storage.LogTail.Placed;
+import io.mq.core.storage.LogTail.CachedBatch;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -26,10 +26,10 @@ final class TailCache {
     private static final int OVERHEAD_BYTES = 200;
 
     private final long bytesMax;
-    private final Queue<Kept> oldestFirst = new ArrayDeque<>();
+    private final Queue<CacheEntry> oldestFirst = new ArrayDeque<>();
     private long bytes;
 
-    private record Kept(LogTail tail, Placed placed) {
+    private record CacheEntry(LogTail tail, CachedBatch placed) {
 
         int size() {
             return placed.batch().sizeInBytes() + OVERHEAD_BYTES;
@@ -46,7 +46,7 @@ final class TailCache {
         int at = position;
         for (RecordBatch batch : batches) {
             if (batch.sizeInBytes() + OVERHEAD_BYTES <= bytesMax / BATCHES_MIN) {
-                add(new Kept(tail, new Placed(detached(batch), segmentBase, at)));
+                add(new CacheEntry(tail, new CachedBatch(detached(batch), segmentBase, at)));
             }
             at += batch.sizeInBytes();
         }
@@ -60,12 +60,12 @@ final class TailCache {
         return RecordBatch.wrap(Slices.detach(batch.bytes(), OVERHEAD_BYTES));
     }
 
-    private void add(Kept kept) {
-        kept.tail.add(kept.placed);
-        oldestFirst.add(kept);
-        bytes += kept.size();
+    private void add(CacheEntry entry) {
+        entry.tail.add(entry.placed);
+        oldestFirst.add(entry);
+        bytes += entry.size();
         while (bytes > bytesMax) {
-            Kept oldest = oldestFirst.remove();
+            CacheEntry oldest = oldestFirst.remove();
             oldest.tail.remove(oldest.placed);
             bytes -= oldest.size();
         }

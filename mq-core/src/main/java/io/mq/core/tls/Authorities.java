@@ -18,10 +18,10 @@ record Authorities(List<X509Certificate> certificates) {
      * Returns the first CA of this set that {@code others} also trusts. A CA counts as trusted if {@code others}
      * contains that CA or its issuer.
      */
-    Optional<X509Certificate> firstUnder(Authorities others) {
+    Optional<X509Certificate> firstTrustedBy(Authorities others) {
         return certificates.stream()
                 .filter(own -> others.certificates.contains(own)
-                        || others.certificates.stream().anyMatch(other -> Identity.vouches(other, own)))
+                        || others.certificates.stream().anyMatch(other -> Identity.isIssuerOf(other, own)))
                 .findFirst();
     }
 

@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  * The contents of a PEM or PKCS12 file.
  *
  * @param keys the private keys
- * @param shown the certificates from which to build the chain that is presented to peers
+ * @param chainCertificates the certificates from which to build the chain that is presented to peers
  * @param trusted the certificates that can serve as trusted CAs; the same as {@code shown}, except in a PKCS12 file
  */
 record CertificateFile(
-        SettingFile file, List<PrivateKey> keys, List<X509Certificate> shown, List<X509Certificate> trusted) {
+        SettingFile file, List<PrivateKey> keys, List<X509Certificate> chainCertificates, List<X509Certificate> trusted) {
 
     /**
      * @param password the password file, if one is configured
@@ -99,7 +99,7 @@ record CertificateFile(
     private static CertificateFile ofStore(SettingFile file, KeyStore store, char[] password)
             throws GeneralSecurityException {
         List<PrivateKey> keys = new ArrayList<>();
-        List<X509Certificate> shown = new ArrayList<>();
+        List<X509Certificate> chainCertificates = new ArrayList<>();
         List<X509Certificate> trusted = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {
             if (store.isCertificateEntry(alias)) {
@@ -111,10 +111,10 @@ record CertificateFile(
                 keys.add(privateKey);
                 Stream.of(store.getCertificateChain(alias))
                         .map(X509Certificate.class::cast)
-                        .forEach(shown::add);
+                        .forEach(chainCertificates::add);
             }
         }
-        return new CertificateFile(file, keys, shown, trusted);
+        return new CertificateFile(file, keys, chainCertificates, trusted);
     }
 
     Authorities authorities() {

@@ -33,14 +33,14 @@ final class ClientFiles {
         if (given.isEmpty()) {
             return Optional.empty();
         }
-        SettingFile shown = certificate.orElseThrow(() -> new StartupException(
+        SettingFile certificateFile = certificate.orElseThrow(() -> new StartupException(
                 StartupFailure.BAD_CONFIGURATION,
                 "%s is set but %s is not; TLS for clients needs a certificate: set both, or neither to disable TLS"
                         .formatted(given.get(0).setting().key(), TlsSettings.CERTIFICATE.key())));
         return Optional.of(new LiveCertificates(
                 TlsSettings.CERTIFICATE.key(),
                 new WatchedFiles<>(given, () -> {
-                    CertificateFile certificates = open(shown, password);
+                    CertificateFile certificates = open(certificateFile, password);
                     return new Contents(
                             Identity.of(
                                     certificates,
@@ -62,7 +62,7 @@ final class ClientFiles {
      */
     private static Authorities authorities(CertificateFile file, Optional<LiveCertificates> forNodes) {
         Authorities authorities = file.authorities();
-        forNodes.flatMap(nodes -> authorities.firstUnder(nodes.contents().authorities()))
+        forNodes.flatMap(nodes -> authorities.firstTrustedBy(nodes.contents().authorities()))
                 .ifPresent(both -> {
                     throw file.file()
                             .bad(

@@ -38,9 +38,9 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
                             "provide exactly one, matching the certificate");
         }
         PrivateKey key = keys.keys().get(0);
-        List<X509Certificate> others = new ArrayList<>(certificates.shown());
+        List<X509Certificate> others = new ArrayList<>(certificates.chainCertificates());
         X509Certificate own = others.stream()
-                .filter(certificate -> belongTogether(key, certificate.getPublicKey()))
+                .filter(certificate -> isKeyPair(key, certificate.getPublicKey()))
                 .findFirst()
                 .orElseThrow(() -> certificates
                         .file()
@@ -60,10 +60,10 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
 
     private static Optional<X509Certificate> issuer(X509Certificate certificate, List<X509Certificate> others) {
-        return others.stream().filter(other -> vouches(other, certificate)).findFirst();
+        return others.stream().filter(other -> isIssuerOf(other, certificate)).findFirst();
     }
 
-    static boolean vouches(X509Certificate issuer, X509Certificate certificate) {
+    static boolean isIssuerOf(X509Certificate issuer, X509Certificate certificate) {
         if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
         }
@@ -81,7 +81,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
      * left, the certificate that links them must be missing.
      */
     private static void requireNoGap(X509Certificate last, List<X509Certificate> others, CertificateFile certificates) {
-        if (!others.isEmpty() && !vouches(last, last)) {
+        if (!others.isEmpty() && !isIssuerOf(last, last)) {
             throw certificates
                     .file()
                     .bad(
@@ -97,7 +97,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    private static boolean belongTogether(PrivateKey privateKey, PublicKey publicKey) {
+    private static boolean isKeyPair(PrivateKey privateKey, PublicKey publicKey) {
         if (privateKey instanceof RSAKey one && publicKey instanceof RSAKey other) {
             return one.getModulus().equals(other.getModulus());
         }

@@ -61,19 +61,19 @@ public final class LiveCertificates {
     private volatile Contents contents;
 
     /** The reason why the latest files were rejected, or empty if there is no problem. */
-    private volatile Optional<String> refusal = Optional.empty();
+    private volatile Optional<String> reloadError = Optional.empty();
 
     /** New certificates that are not valid yet, or null. Guarded by {@code this}. */
     private Contents pending;
 
     /** The time of the last expiry warning. Guarded by {@code this}. */
-    private Instant reminded = Instant.EPOCH;
+    private Instant lastWarningTime = Instant.EPOCH;
 
     /** @param authorities the trusted CAs; empty if peers are not asked for a certificate */
     record Contents(Identity identity, Authorities authorities) {
 
         /** Returns the earliest expiry time in the chain. */
-        Instant end() {
+        Instant expiresAt() {
             return identity.chain().stream()
                     .map(certificate -> certificate.getNotAfter().toInstant())
                     .min(Comparator.naturalOrder())
@@ -99,7 +99,7 @@ public final class LiveCertificates {
             return identity.chain().stream()
                             .noneMatch(certificate ->
                                     certificate.getNotBefore().toInstant().isAfter(time))
-                    && end().isAfter(time);
+                    && expiresAt().isAfter(time);
         }
     }
 
@@ -131,7 +131,7 @@ public final class LiveCertificates {
             changes.get().ifPresent(next -> renew(next, now));
         } catch (StartupException e) {
             pending = null;
-            refusal = Optional.of(e.getMessage());
+            reloadError = Optional.of(e.getMessage());
             LOG.log(
                     Level.WARNING,
                     "The certificate of {0} was not reloaded, and the previous one stays in use: {1}",
@@ -141,21 +141,21 @@ public final class LiveCertificates {
         if (pending != null && pending.isValidAt(now)) {
             renew(pending, now);
         }
-        Duration reminder = Duration.between(renewalDue(), end()).dividedBy(REMINDERS);
-        if (isEndNear(now) && now.isAfter(reminded.plus(reminder))) {
-            reminded = now;
+        Duration reminder = Duration.between(renewalDue(), expiresAt()).dividedBy(REMINDERS);
+        if (expiresSoon(now) && now.isAfter(lastWarningTime.plus(reminder))) {
+            lastWarningTime = now;
             LOG.log(
                     Level.WARNING,
                     "The certificate of {0} expires at {1}; put a renewed certificate in the file",
                     setting,
-                    end());
+                    expiresAt());
         }
     }
 
     private void renew(Contents next, Instant now) {
         if (contents.isValidAt(now) && !next.isValidAt(now)) {
             pending = next;
-            refusal = next.isValidAt(now.plus(CLOCK_SKEW_MAX))
+            reloadError = next.isValidAt(now.plus(CLOCK_SKEW_MAX))
                     ? Optional.empty()
                     : Optional.of(
                             "the new certificate of %s is valid from %s to %s; the previous one stays in use while the new one is not valid"
@@ -166,20 +166,20 @@ public final class LiveCertificates {
                                                     .get(0)
                                                     .getNotBefore()
                                                     .toInstant(),
-                                            next.end()));
-            refusal.ifPresent(text -> LOG.log(Level.WARNING, text));
+                                            next.expiresAt()));
+            reloadError.ifPresent(text -> LOG.log(Level.WARNING, text));
             return;
         }
         pending = null;
         contents = next;
         keyManager.renew(next.identity.keyManager());
         trustManager.renew(List.of(next.authorities.trustManager()));
-        refusal = Optional.empty();
-        reminded = Instant.EPOCH;
-        LOG.log(Level.INFO, "{0} has a new certificate, which expires at {1}", setting, next.end());
+        reloadError = Optional.empty();
+        lastWarningTime = Instant.EPOCH;
+        LOG.log(Level.INFO, "{0} has a new certificate, which expires at {1}", setting, next.expiresAt());
     }
 
-    private boolean isEndNear(Instant now) {
+    private boolean expiresSoon(Instant now) {
         return now.isAfter(renewalDue());
     }
 
@@ -188,17 +188,17 @@ public final class LiveCertificates {
      * Returns empty if there is no problem.
      */
     public Optional<String> problem() {
-        if (refusal.isPresent()) {
-            return refusal;
+        if (reloadError.isPresent()) {
+            return reloadError;
         }
         Instant now = clock.instant();
-        return isEndNear(now)
+        return expiresSoon(now)
                 ? Optional.of("the certificate of %s expires in %s, at %s; put a renewed certificate in the file"
-                        .formatted(setting, shown(Duration.between(now, end())), end()))
+                        .formatted(setting, format(Duration.between(now, expiresAt())), expiresAt()))
                 : Optional.empty();
     }
 
-    private static String shown(Duration left) {
+    private static String format(Duration left) {
         if (left.toDays() > 1) {
             return left.toDays() + " days";
         }
@@ -214,8 +214,8 @@ public final class LiveCertificates {
     }
 
     /** Returns the earliest expiry time in the certificate chain. */
-    public Instant end() {
-        return contents.end();
+    public Instant expiresAt() {
+        return contents.expiresAt();
     }
 
     /**

@@ -49,11 +49,11 @@ public final class NodeDialing {
 
     /** Returns the parameters for code that opens TLS connections directly. */
     public SSLParameters parameters() {
-        return asking(new SSLParameters());
+        return withNodeServerName(new SSLParameters());
     }
 
     /** Sets the SNI name that makes the peer present its node certificate. */
-    public static SSLParameters asking(SSLParameters parameters) {
+    public static SSLParameters withNodeServerName(SSLParameters parameters) {
         parameters.setServerNames(List.of(new SNIHostName(SERVER_NAME)));
         return parameters;
     }

@@ -35,8 +35,8 @@ public record NodeTls(
      */
     public static NodeTls from(Configuration configuration, Optional<LiveCertificates> forNodes) {
         Optional<LiveCertificates> forClients = ClientFiles.certificates(configuration, forNodes);
-        boolean takesPlain = forClients.isEmpty() || configuration.get(TlsSettings.ACCEPT_PLAIN);
-        if (!takesPlain
+        boolean acceptsPlaintext = forClients.isEmpty() || configuration.get(TlsSettings.ACCEPT_PLAIN);
+        if (!acceptsPlaintext
                 && forNodes.isEmpty()
                 && configuration.get(ClusterSettings.ADDR).isPresent()) {
             throw new StartupException(
@@ -51,7 +51,7 @@ public record NodeTls(
                 forClients,
                 forNodes,
                 configuration.get(TlsSettings.CLIENT_AUTHORITY).isPresent(),
-                takesPlain);
+                acceptsPlaintext);
     }
 
     /** Returns a sentence that describes whether clients are served with TLS. */
@@ -59,7 +59,7 @@ public record NodeTls(
         return forClients
                 .map(certificates -> "gRPC and HTTP are served with TLS%s, as %s"
                         .formatted(
-                                server.orElseThrow().takesPlain() ? " and without" : "",
+                                server.orElseThrow().acceptsPlaintext() ? " and without" : "",
                                 certificates.contents().identity()))
                 .orElse("gRPC and HTTP are served without TLS");
     }
@@ -71,7 +71,7 @@ public record NodeTls(
 
     /** Describes the TLS problems that the operator must attend to. */
     public List<String> problems() {
-        Optional<String> unfinished = forNodes.filter(nodes -> nodes.stage().takesPlain())
+        Optional<String> unfinished = forNodes.filter(nodes -> nodes.stage().acceptsPlaintext())
                 .map(nodes ->
                         "any peer that reaches the cluster ports is trusted as a node; once all nodes connect with TLS, remove "
                                 + ClusterSettings.TLS_STAGE.key());
@@ -83,7 +83,7 @@ public record NodeTls(
             Optional<LiveCertificates> forClients,
             Optional<LiveCertificates> forNodes,
             boolean haveClientsCertificates,
-            boolean takesPlain) {
+            boolean acceptsPlaintext) {
         List<X509ExtendedTrustManager> trusted = new ArrayList<>();
         forClients
                 .filter(given -> haveClientsCertificates)
@@ -93,7 +93,7 @@ public record NodeTls(
         return new NodeTls(
                 forClients.isEmpty() && forNodes.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new ServerTls(forClients, forNodes, trusted, takesPlain)),
+                        : Optional.of(new ServerTls(forClients, forNodes, trusted, acceptsPlaintext)),
                 forNodes.map(NodeDialing::new),
                 new PeerCertificates(forNodes, InstantSource.system()),
                 forClients,

@@ -24,7 +24,7 @@ public final class PeerCertificates {
      * The maximum number of entries in each of the two validation caches. It is far above the number of nodes, because
      * each certificate renewal adds an entry.
      */
-    private static final int REMEMBERED_MAX = 1_000;
+    private static final int CACHE_ENTRIES_MAX = 1_000;
 
     /**
      * How long a failed validation is cached. The time is short, because a node's new certificate may have failed only
@@ -34,10 +34,10 @@ public final class PeerCertificates {
 
     private final Optional<LiveCertificates> forNodes;
     private final InstantSource clock;
-    private final Map<X509Certificate, CachedValidation> known = new ConcurrentHashMap<>();
+    private final Map<X509Certificate, CachedValidation> nodeCache = new ConcurrentHashMap<>();
 
     /** Caches chains that do not belong to a node, so that client calls do not repeat the full validation. */
-    private final Map<List<X509Certificate>, CachedValidation> others = new ConcurrentHashMap<>();
+    private final Map<List<X509Certificate>, CachedValidation> nonNodeCache = new ConcurrentHashMap<>();
 
     /**
      * A cached validation result. It applies until the given time, or until the CAs are reloaded.
@@ -64,24 +64,24 @@ public final class PeerCertificates {
             return true;
         }
         Authorities authorities = forNodes.get().contents().authorities();
-        if (holds(others.get(chain))) {
+        if (isCurrent(nonNodeCache.get(chain))) {
             return false;
         }
         try {
             forNodes.get().trustManager().checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
         } catch (CertificateException e) {
             remember(
-                    others,
+                    nonNodeCache,
                     chain,
                     new CachedValidation(authorities, clock.instant().plus(NEGATIVE_CACHE_TTL)));
             return false;
         }
-        remember(known, chain.get(0), new CachedValidation(authorities, end(chain)));
+        remember(nodeCache, chain.get(0), new CachedValidation(authorities, end(chain)));
         return true;
     }
 
     private static <K> void remember(Map<K, CachedValidation> cache, K key, CachedValidation validation) {
-        if (cache.size() >= REMEMBERED_MAX) {
+        if (cache.size() >= CACHE_ENTRIES_MAX) {
             cache.clear();
         }
         cache.put(key, validation);
@@ -89,11 +89,11 @@ public final class PeerCertificates {
 
     /** Returns whether the chain has already been validated against the current CAs and has not expired since. */
     boolean isKnown(List<X509Certificate> chain) {
-        return holds(known.get(chain.get(0)));
+        return isCurrent(nodeCache.get(chain.get(0)));
     }
 
     @SuppressWarnings("ReferenceEquality") // A reload of the CAs is detected by object identity.
-    private boolean holds(CachedValidation before) {
+    private boolean isCurrent(CachedValidation before) {
         return before != null
                 && before.by == forNodes.orElseThrow().contents().authorities()
                 && clock.instant().isBefore(before.until);

@@ -68,8 +68,8 @@ final class PrivateKeys {
         try {
             return switch (block.label()) {
                 case "PRIVATE KEY" -> decode(block.contents());
-                case "RSA PRIVATE KEY" -> decode(framed(RSA, block.contents()));
-                case "EC PRIVATE KEY" -> decode(framed(elliptic(block, all), block.contents()));
+                case "RSA PRIVATE KEY" -> decode(wrapInPkcs8(RSA, block.contents()));
+                case "EC PRIVATE KEY" -> decode(wrapInPkcs8(elliptic(block, all), block.contents()));
                 case "ENCRYPTED PRIVATE KEY" -> decode(decrypt(block.contents(), password));
                 default ->
                     throw new UnusableKeyException(
@@ -81,7 +81,7 @@ final class PrivateKeys {
     }
 
     /** Wraps an algorithm-specific key in a PKCS#8 structure (RFC 5958). */
-    private static byte[] framed(byte[] algorithm, byte[] key) {
+    private static byte[] wrapInPkcs8(byte[] algorithm, byte[] key) {
         return Der.of(
                         Der.SEQUENCE,
                         VERSION_0,

@@ -47,7 +47,7 @@ public final class ServerTls {
 
     private final X509ExtendedKeyManager keyManager;
     private final Optional<X509ExtendedTrustManager> trustManager;
-    private final boolean takesPlain;
+    private final boolean acceptsPlaintext;
 
     /**
      * At least one of {@code forClients} and {@code forNodes} must be present.
@@ -58,16 +58,16 @@ public final class ServerTls {
             Optional<LiveCertificates> forClients,
             Optional<LiveCertificates> forNodes,
             List<X509ExtendedTrustManager> trusted,
-            boolean takesPlain) {
+            boolean acceptsPlaintext) {
         keyManager = new ServerKeyManager(
                 forClients.map(LiveCertificates::keyManager), forNodes.map(LiveCertificates::keyManager));
         trustManager = trusted.isEmpty() ? Optional.empty() : Optional.of(new RenewableTrustManager(trusted));
-        this.takesPlain = takesPlain;
+        this.acceptsPlaintext = acceptsPlaintext;
     }
 
     /** Returns whether plaintext connections are also accepted on the same port. */
-    public boolean takesPlain() {
-        return takesPlain;
+    public boolean acceptsPlaintext() {
+        return acceptsPlaintext;
     }
 
     public X509ExtendedKeyManager keyManager() {

@@ -115,8 +115,8 @@ class BrokerFlowTest {
         fixture.join("g", "c1", "orders", second);
         await().until(() -> second.payloads().size() == 4);
         assertThat(second.payloads()).containsExactly("m2", "m3", "m4", "m5");
-        assertThat(first.breaches()).isEmpty();
-        assertThat(second.breaches()).isEmpty();
+        assertThat(first.violations()).isEmpty();
+        assertThat(second.violations()).isEmpty();
     }
 
     @Test

@@ -50,7 +50,7 @@ class BrokerStatusTest {
                 .getCause();
     }
 
-    private void failForces(String suffix) {
+    private void failFsyncs(String suffix) {
         disk.setHook((operation, path) -> {
             if (operation == Operation.FORCE && path.toString().endsWith(suffix)) {
                 throw new IOException("Input/output error");
@@ -69,7 +69,7 @@ class BrokerStatusTest {
 
     @Test
     void journalFsyncFailureStopsWritesUntilRestartButAllowsReads() throws IOException {
-        failForces(".journal");
+        failFsyncs(".journal");
         BrokerException inDoubt = publishRefused();
         assertThat(inDoubt.reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(inDoubt).hasMessageContaining("may or may not have been committed");
@@ -88,7 +88,7 @@ class BrokerStatusTest {
 
     @Test
     void segmentFsyncFailureStopsWrites() throws IOException {
-        failForces(".log");
+        failFsyncs(".log");
         fixture.publish("t", "m1");
         await().until(() -> !health().isLive());
         assertThat(publishRefused().reason()).isEqualTo(Reason.JOURNAL_FAILED);
@@ -120,14 +120,14 @@ class BrokerStatusTest {
                 .findFirst()
                 .orElseThrow();
         disk.flipBit(segment, 8 * 85);
-        await().until(() -> fixture.broker().status().damages() == 1);
+        await().until(() -> fixture.broker().status().corruptionCount() == 1);
         assertThat(health().problems())
                 .singleElement()
                 .asString()
                 .startsWith("stored messages are damaged: " + segment + "@0: batch records CRC");
         long passes = fixture.broker().status().scrubPasses();
         await().until(() -> fixture.broker().status().scrubPasses() > passes + 1);
-        assertThat(fixture.broker().status().damages()).as("distinct corruptions").isEqualTo(1);
+        assertThat(fixture.broker().status().corruptionCount()).as("distinct corruptions").isEqualTo(1);
     }
 
     @Test

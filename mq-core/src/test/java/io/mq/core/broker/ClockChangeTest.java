@@ -52,7 +52,7 @@ class ClockChangeTest {
         fixture.close();
     }
 
-    private Published publishNumbered(int epoch, int sequence) {
+    private Published publishIdempotent(int epoch, int sequence) {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("numbered " + sequence)));
         batch.stampProducer(PRODUCER, epoch, sequence);
         return fixture.broker()
@@ -74,14 +74,14 @@ class ClockChangeTest {
         Subscription member = fixture.join("g", "c", "t", StartPosition.LATEST, subscriber);
         await().until(() ->
                 fixture.broker().groups().offsets("g", "t").get(0).committed().isPresent());
-        publishNumbered(epoch, 0);
+        publishIdempotent(epoch, 0);
         await().until(() -> subscriber.payloads().size() == 1);
 
         fixture.passTime(Duration.ofHours(hours));
 
         await().during(MAINTENANCE).until(() -> fixture.fetch("t", 0, 0).size() == 1);
-        assertThat(publishNumbered(epoch, 0).isDuplicate()).isTrue();
-        Published second = publishNumbered(epoch, 1);
+        assertThat(publishIdempotent(epoch, 0).isDuplicate()).isTrue();
+        Published second = publishIdempotent(epoch, 1);
         assertThat(second.appendTime()).isEqualTo(BrokerFixture.START.plus(Duration.ofHours(hours)));
         subscriber.grant(10);
         member.resume();
@@ -91,7 +91,7 @@ class ClockChangeTest {
 
         fixture.passTime(Duration.ofHours(-hours));
 
-        publishNumbered(epoch, 2);
+        publishIdempotent(epoch, 2);
         await().during(MAINTENANCE).until(() -> fixture.fetch("t", 0, 0).size() == 3);
         assertThat(subscriber.end()).isNull();
         assertThat(offsetAt(BrokerFixture.START)).isZero();

@@ -90,7 +90,7 @@ class CompressedBatchesTest {
         return fixture.broker().topics().describe(topic).partitions().get(0).end();
     }
 
-    private static RecordBatch sound(Compression codec, String... payloads) {
+    private static RecordBatch validBatch(Compression codec, String... payloads) {
         BatchBuilder builder = new BatchBuilder(codec);
         Stream.of(payloads).map(Records::record).forEach(builder::add);
         return builder.build();
@@ -112,19 +112,19 @@ class CompressedBatchesTest {
                 damage.text(codec),
                 "topic 'validated'",
                 "one LZ4 block or ZSTD frame");
-        assertStored("validated", sound(codec, "a", "b"));
+        assertStored("validated", validBatch(codec, "a", "b"));
         assertThat(fixture.fetch("validated", 0, 0)).containsExactly("a", "b");
     }
 
     @Test
     void validatingTopicAcceptsUncompressedBatch() {
-        assertStored("validated", sound(Compression.NONE, "a", "b"));
+        assertStored("validated", validBatch(Compression.NONE, "a", "b"));
     }
 
     @Test
     void declaredSizeAboveTheLimitIsRejectedBeforeAnythingIsDecompressed() {
         int max = fixture.config().limits().batchBytesMax();
-        RecordBatch bomb = sound(Compression.ZSTD, "0".repeat(max));
+        RecordBatch bomb = validBatch(Compression.ZSTD, "0".repeat(max));
         assertRefused("validated", bomb, "batch.uncompressed_size: at most " + max);
         assertRefused("plain", bomb, "batch.uncompressed_size: at most " + max);
     }
@@ -134,8 +134,8 @@ class CompressedBatchesTest {
         TopicConfig small =
                 new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.of(1000), Optional.of(true));
         create("small", small);
-        assertStored("small", sound(Compression.LZ4, "x".repeat(1000)));
-        assertRefused("small", sound(Compression.LZ4, "x".repeat(3000)), "batch.records: record 0 has", "at most 2024");
+        assertStored("small", validBatch(Compression.LZ4, "x".repeat(1000)));
+        assertRefused("small", validBatch(Compression.LZ4, "x".repeat(3000)), "batch.records: record 0 has", "at most 2024");
     }
 
     @Test

@@ -316,7 +316,7 @@ class EncryptionTest {
 
         fixture.start();
         assertThat(fixture.fetch(TOPIC, 0, 0)).hasSize(4001).startsWith(MARKER + 0);
-        assertThat(fixture.broker().status().damages()).isZero();
+        assertThat(fixture.broker().status().corruptionCount()).isZero();
     }
 
     @Test
@@ -421,7 +421,7 @@ class EncryptionTest {
                 .satisfies(e ->
                         assertThat(((BrokerException) e.getCause()).reason()).isEqualTo(Reason.CORRUPT_DATA))
                 .withMessageContaining(segments.get(0) + "@0: the encrypted batch at offset 0 was modified");
-        assertThat(fixture.broker().status().damages()).isEqualTo(1);
+        assertThat(fixture.broker().status().corruptionCount()).isEqualTo(1);
     }
 
     @Test

@@ -87,7 +87,7 @@ class FailingSubscriberTest {
 
     private static final class OutOfDirectMemory extends Error {}
 
-    private static final class Sound implements MessageSubscriber {
+    private static final class Healthy implements MessageSubscriber {
 
         private final List<Long> offsets = new CopyOnWriteArrayList<>();
 
@@ -108,12 +108,12 @@ class FailingSubscriberTest {
     @Test
     void partitionsAreReassignedEvenIfFailedMemberThrowsOnEnd() {
         broker.consumers().subscribe(member("broken"), new Broken());
-        Sound sound = new Sound();
-        broker.consumers().subscribe(member("sound"), sound);
+        Healthy healthy = new Healthy();
+        broker.consumers().subscribe(member("sound"), healthy);
 
         publish("x");
 
-        await().untilAsserted(() -> assertThat(sound.offsets).containsExactly(0L));
+        await().untilAsserted(() -> assertThat(healthy.offsets).containsExactly(0L));
         assertThat(broker.status().subscriptions()).isEqualTo(1);
         assertThat(broker.groups().describe("g").members()).hasSize(1);
     }

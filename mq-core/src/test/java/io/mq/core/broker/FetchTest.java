@@ -228,7 +228,7 @@ class FetchTest {
         BrokerException refusal = refusal(fetch(1, 10, 1000, Duration.ZERO));
         assertThat(refusal.reason()).isEqualTo(Reason.CORRUPT_DATA);
         assertThat(refusal).hasMessageContaining(segment + "@");
-        assertThat(fixture.broker().status().damages()).isEqualTo(1);
+        assertThat(fixture.broker().status().corruptionCount()).isEqualTo(1);
         BrokerHealth health = fixture.broker().status().health();
         assertThat(health.isReady()).isTrue();
         assertThat(health.problems()).singleElement().asString().contains("damaged", segment.toString());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InspectionTest {
 
-    private static final int SOUND = 0;
+    private static final int EXIT_INTACT = 0;
     private static final int DATA_DIRECTORY_UNUSABLE = 4;
     private static final int CORRUPT_DATA = 6;
 
@@ -73,7 +73,7 @@ class InspectionTest {
     void intactDirectoryPassesAndIsLeftUnchanged() throws IOException {
         Map<Path, ByteBuffer> before = contents();
 
-        assertThat(inspect(root)).isEqualTo(SOUND);
+        assertThat(inspect(root)).isEqualTo(EXIT_INTACT);
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("test-node", "orders-1/0", "all sound");
         assertThat(contents()).isEqualTo(before);
@@ -106,7 +106,7 @@ class InspectionTest {
         Path last = logs.get(logs.size() - 1);
         Files.write(last, "torn".getBytes(StandardCharsets.UTF_8), java.nio.file.StandardOpenOption.APPEND);
 
-        assertThat(inspect(root)).isEqualTo(SOUND);
+        assertThat(inspect(root)).isEqualTo(EXIT_INTACT);
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("tail " + last.getFileName());
     }

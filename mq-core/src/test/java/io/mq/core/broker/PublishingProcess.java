@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /** A separate process that publishes until it is killed, and prints the offset of each acknowledged message. */
 final class PublishingProcess {
 
-    private static final int UNDER_WAY_MAX = 50;
+    private static final int IN_FLIGHT_MAX = 50;
 
     private PublishingProcess() {}
 
@@ -18,15 +18,15 @@ final class PublishingProcess {
         BrokerFixture fixture = new BrokerFixture(Path.of(args[0])).set("mq.checkpoint.interval", "1h");
         fixture.start();
         fixture.create("t", 1);
-        Queue<CompletableFuture<?>> underWay = new ArrayDeque<>();
+        Queue<CompletableFuture<?>> inFlight = new ArrayDeque<>();
         for (int i = 0; ; i++) {
             String payload = "m" + i;
-            underWay.add(fixture.broker()
+            inFlight.add(fixture.broker()
                     .publisher()
                     .publish(BrokerFixture.request("t", Records.record(payload)))
                     .thenAccept(published -> System.out.println(published.offset())));
-            while (underWay.size() > UNDER_WAY_MAX) {
-                underWay.remove().join();
+            while (inFlight.size() > IN_FLIGHT_MAX) {
+                inFlight.remove().join();
             }
         }
     }

@@ -349,11 +349,11 @@ class CheckpointerTest {
 
     @Test
     void checkpointRequestIsClearedByTheNextCheckpoint() throws IOException {
-        assertThat(checkpointer().isWanted()).isFalse();
-        checkpointer().want();
-        assertThat(checkpointer().isWanted()).isTrue();
+        assertThat(checkpointer().isCheckpointRequested()).isFalse();
+        checkpointer().requestCheckpoint();
+        assertThat(checkpointer().isCheckpointRequested()).isTrue();
         fixture.data().checkpoint();
-        assertThat(checkpointer().isWanted()).isFalse();
+        assertThat(checkpointer().isCheckpointRequested()).isFalse();
     }
 
     @Test

@@ -258,9 +258,9 @@ class SnapshotTest {
         sender.fixture.data().checkpoint();
         try (OutgoingSnapshot next = open()) {
             IncomingSnapshot again = IncomingSnapshot.begin(receiver.fixture.directory(), next.pieces());
-            assertThat(again.arrived(0)).isZero();
+            assertThat(again.receivedBytes(0)).isZero();
             for (int piece = 1; piece < 4; piece++) {
-                assertThat(again.arrived(piece))
+                assertThat(again.receivedBytes(piece))
                         .isEqualTo(next.pieces().get(piece).bytes());
             }
             receiver.install(SnapshotTransfer.fetch(next, receiver.fixture.directory(), random));
@@ -284,7 +284,7 @@ class SnapshotTest {
             receiver.install(SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
         }
         assertThat(received()).hasSize(60);
-        assertThat(sender.fixture.data().checkpointer().isWanted()).isTrue();
+        assertThat(sender.fixture.data().checkpointer().isCheckpointRequested()).isTrue();
         sender.fixture.data().checkpoint();
         assertThat(sender.segments()).isEmpty();
         assertThat(sender.disk.files()).noneMatch(file -> file.toString().contains("outgoing"));

@@ -17,14 +17,14 @@ public final class SnapshotTransfer {
             throws IOException {
         IncomingSnapshot received = IncomingSnapshot.begin(receiver, sent.pieces());
         for (int piece = 0; piece < sent.pieces().size(); piece++) {
-            long at = received.arrived(piece);
+            long at = received.receivedBytes(piece);
             // A simulated disk copies the whole file at each write, so large files use large chunks.
             int bytesMax = (int) Math.max(BYTES_MAX, sent.pieces().get(piece).bytes() / 8);
             while (at < sent.pieces().get(piece).bytes()) {
                 ByteBuffer bytes = ByteBuffer.allocate(1 + random.nextInt(bytesMax));
                 sent.read(piece, at, bytes);
                 received.append(piece, bytes.flip());
-                at = received.arrived(piece);
+                at = received.receivedBytes(piece);
             }
         }
         return received;

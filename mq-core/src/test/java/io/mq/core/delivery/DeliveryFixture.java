@@ -57,7 +57,7 @@ final class DeliveryFixture {
     private final WatchedDisk disk = new WatchedDisk(simulated);
     private final AtomicLong nanos = new AtomicLong();
     private final List<IOException> readFailures = new CopyOnWriteArrayList<>();
-    private final AtomicReference<Runnable> whenAskedForTheTime = new AtomicReference<>(() -> {});
+    private final AtomicReference<Runnable> onClockRead = new AtomicReference<>(() -> {});
     private final List<Long> delays = new CopyOnWriteArrayList<>();
     private final ShardState state;
     private final DeliveryContext context;
@@ -89,7 +89,7 @@ final class DeliveryFixture {
                     }
 
                     @Override
-                    public void passedOver(Topic topic, long messages) {
+                    public void skippedUnreadable(Topic topic, long messages) {
                         throw new AssertionError("nothing is unreadable");
                     }
                 },
@@ -107,7 +107,7 @@ final class DeliveryFixture {
                 this::assign,
                 name -> Optional.empty(),
                 () -> {
-                    whenAskedForTheTime.getAndSet(() -> {}).run();
+                    onClockRead.getAndSet(() -> {}).run();
                     return NOW;
                 });
         state.setListener(new StateListener() {
@@ -245,7 +245,7 @@ final class DeliveryFixture {
 
     /** Makes the action run in the middle of a join, at the moment when the join reads the clock. */
     void whileJoining(Runnable action) {
-        whenAskedForTheTime.set(action);
+        onClockRead.set(action);
     }
 
     void passTime(Duration time) {
@@ -253,7 +253,7 @@ final class DeliveryFixture {
     }
 
     /** Moves the wall clock forward or backward. */
-    void turnClock(Duration by) {
+    void shiftClock(Duration by) {
         clockError = clockError.plus(by);
     }
 

@@ -69,7 +69,7 @@ class GroupCoordinatorChangeTest {
         return join(coordinator, id, Optional.of(new DeliveryRole.Rejoin(before.held, true)));
     }
 
-    private RecordingSubscriber feed(Member member) {
+    private RecordingSubscriber startFetching(Member member) {
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
         FetchSession fetchSession = coordinator.openFetchSession(
                 request("any"), OptionalInt.empty(), subscriber, () -> CompletableFuture.completedFuture(null));
@@ -134,12 +134,12 @@ class GroupCoordinatorChangeTest {
     @Test
     void memberOfStaleCoordinatorCanNeitherReadNorCommit() {
         Member stale = join(former, "a");
-        RecordingSubscriber staleReader = feed(stale);
+        RecordingSubscriber staleReader = startFetching(stale);
         fixture.publish(topic, 0, "first");
         executor.runAll();
 
         Member present = join(coordinator, "b");
-        RecordingSubscriber reader = feed(present);
+        RecordingSubscriber reader = startFetching(present);
         fixture.publish(topic, 0, "second");
         executor.runAll();
 
@@ -159,8 +159,8 @@ class GroupCoordinatorChangeTest {
 
         Member stale = join(former, "a");
 
-        assertThat(feed(stale).payloads()).isEmpty();
-        assertThat(feed(present).payloads()).containsExactly("first");
+        assertThat(startFetching(stale).payloads()).isEmpty();
+        assertThat(startFetching(present).payloads()).containsExactly("first");
         assertThat(commit(present, 1)).isEqualTo(1);
     }
 }

@@ -45,7 +45,7 @@ class GroupMoveTest {
                 .reason();
     }
 
-    private void assertCommitIsTaken(long offset) {
+    private void assertCommitIsAccepted(long offset) {
         assertThatCode(() -> fixture.subscriptions().requireNotFenced("g", topic.partition(0), offset))
                 .doesNotThrowAnyException();
     }
@@ -112,12 +112,12 @@ class GroupMoveTest {
         seek(1);
         assertThat(refusalOfCommit(5)).isEqualTo(Reason.COMMIT_FENCED);
         assertThat(refusalOfCommit(2)).isEqualTo(Reason.COMMIT_FENCED);
-        assertCommitIsTaken(1);
+        assertCommitIsAccepted(1);
         take(2);
-        assertCommitIsTaken(3);
+        assertCommitIsAccepted(3);
         assertThat(refusalOfCommit(4)).isEqualTo(Reason.COMMIT_FENCED);
         take(2);
-        assertCommitIsTaken(5);
+        assertCommitIsAccepted(5);
     }
 
     @Test
@@ -130,11 +130,11 @@ class GroupMoveTest {
     void commitStaysFencedAfterMemberLeaves() {
         seek(1);
         take(1);
-        assertCommitIsTaken(2);
+        assertCommitIsAccepted(2);
         subscription.cancel();
         executor.runAll();
         assertThat(refusalOfCommit(5)).isEqualTo(Reason.COMMIT_FENCED);
-        assertCommitIsTaken(2);
+        assertCommitIsAccepted(2);
     }
 
     @Test
@@ -150,9 +150,9 @@ class GroupMoveTest {
     @Test
     void commitIsNotFencedBeyondOldLogEndOrAfterSeekToEnd() {
         seek(1);
-        assertCommitIsTaken(6);
+        assertCommitIsAccepted(6);
         seek(5);
-        assertCommitIsTaken(5);
+        assertCommitIsAccepted(5);
     }
 
     @Test
@@ -169,6 +169,6 @@ class GroupMoveTest {
     void topicDeletionRemovesFence() {
         seek(1);
         fixture.delete(topic);
-        assertCommitIsTaken(5);
+        assertCommitIsAccepted(5);
     }
 }

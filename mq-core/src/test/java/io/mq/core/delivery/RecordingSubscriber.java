@@ -16,7 +16,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
     private final AtomicInteger credit;
     private final AtomicBoolean isInCall = new AtomicBoolean();
     private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
-    private final List<String> breaches = new CopyOnWriteArrayList<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
     private volatile BrokerException end;
     private volatile Executor socket;
 
@@ -53,10 +53,10 @@ public final class RecordingSubscriber implements MessageSubscriber {
     public void deliver(Delivery delivery) {
         enter();
         if (credit.getAndDecrement() <= 0) {
-            breaches.add("delivered although not ready: " + delivery);
+            violations.add("delivered although not ready: " + delivery);
         }
         if (end != null) {
-            breaches.add("delivered after the end: " + delivery);
+            violations.add("delivered after the end: " + delivery);
         }
         deliveries.add(delivery);
         isInCall.set(false);
@@ -66,7 +66,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
     public void end(BrokerException reason) {
         enter();
         if (end != null) {
-            breaches.add("ended twice");
+            violations.add("ended twice");
         }
         end = reason;
         isInCall.set(false);
@@ -74,7 +74,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
 
     private void enter() {
         if (!isInCall.compareAndSet(false, true)) {
-            breaches.add("called by two threads at once");
+            violations.add("called by two threads at once");
         }
     }
 
@@ -102,7 +102,7 @@ public final class RecordingSubscriber implements MessageSubscriber {
     }
 
     /** Returns the recorded violations of the subscriber contract. */
-    public List<String> breaches() {
-        return breaches;
+    public List<String> violations() {
+        return violations;
     }
 }

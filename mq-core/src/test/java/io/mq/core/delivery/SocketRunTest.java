@@ -35,7 +35,7 @@ class SocketRunTest {
 
     @AfterEach
     void contractWasKept() {
-        assertThat(subscriber.breaches()).isEmpty();
+        assertThat(subscriber.violations()).isEmpty();
     }
 
     private void publish(int count) {
@@ -134,7 +134,7 @@ class SocketRunTest {
         its.resume();
         socket.runAll();
         assertThat(slow.offsets()).containsExactly(0L);
-        assertThat(slow.breaches()).isEmpty();
+        assertThat(slow.violations()).isEmpty();
     }
 
     @Test

@@ -88,7 +88,7 @@ class SubscriptionRaceTest {
                             .pollInterval(Duration.ofMillis(5))
                             .until(() -> reader.subscriber.deliveries().size() == MESSAGES);
                     assertThat(reader.subscriber.payloads()).isEqualTo(all);
-                    assertThat(reader.subscriber.breaches()).isEmpty();
+                    assertThat(reader.subscriber.violations()).isEmpty();
                 }
             } finally {
                 pool.shutdown();

@@ -37,7 +37,7 @@ class SubscriptionTest {
 
     @AfterEach
     void contractWasKept() {
-        assertThat(subscriber.breaches()).isEmpty();
+        assertThat(subscriber.violations()).isEmpty();
     }
 
     private Subscription read(Subscriber by) {
@@ -153,7 +153,7 @@ class SubscriptionTest {
     @Test
     void deliveryDelayMetricIsNeverNegative() {
         publish("a");
-        fixture.turnClock(Duration.ofHours(-1));
+        fixture.shiftClock(Duration.ofHours(-1));
         read(subscriber);
         executor.runAll();
         assertThat(fixture.delays()).containsExactly(0L);
@@ -174,7 +174,7 @@ class SubscriptionTest {
         subscription.resume();
         executor.runAll();
         assertThat(slow.payloads()).containsExactly(numbered(10));
-        assertThat(slow.breaches()).isEmpty();
+        assertThat(slow.violations()).isEmpty();
     }
 
     @Test

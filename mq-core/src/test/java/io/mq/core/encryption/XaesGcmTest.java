@@ -64,15 +64,15 @@ class XaesGcmTest {
         for (int bit = 0; bit < encrypted.length * Byte.SIZE; bit++) {
             byte[] changed = encrypted.clone();
             changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-            assertDoesNotOpen(cipher, CONTEXT, changed);
+            assertDecryptionFails(cipher, CONTEXT, changed);
         }
-        assertDoesNotOpen(cipher, CONTENT, encrypted);
-        assertDoesNotOpen(cipher(2, new SecureRandom()), CONTEXT, encrypted);
-        assertDoesNotOpen(cipher, CONTEXT, Arrays.copyOf(encrypted, encrypted.length - 1));
-        assertDoesNotOpen(cipher, CONTEXT, new byte[3]);
+        assertDecryptionFails(cipher, CONTENT, encrypted);
+        assertDecryptionFails(cipher(2, new SecureRandom()), CONTEXT, encrypted);
+        assertDecryptionFails(cipher, CONTEXT, Arrays.copyOf(encrypted, encrypted.length - 1));
+        assertDecryptionFails(cipher, CONTEXT, new byte[3]);
     }
 
-    private static void assertDoesNotOpen(XaesGcm cipher, byte[] context, byte[] encrypted) {
+    private static void assertDecryptionFails(XaesGcm cipher, byte[] context, byte[] encrypted) {
         assertThatExceptionOfType(GeneralSecurityException.class).isThrownBy(() -> cipher.decrypt(context, encrypted));
     }
 

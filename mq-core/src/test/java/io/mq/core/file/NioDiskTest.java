@@ -125,7 +125,7 @@ class NioDiskTest extends DiskContract {
     @Test
     void readOnlyDiskOpensFilesWithoutWriteAccess() throws IOException {
         Path file = Files.writeString(temporary.resolve("file"), "content");
-        try (DiskFile read = NioDisk.reading().open(file)) {
+        try (DiskFile read = NioDisk.readOnly().open(file)) {
             assertThat(read.size()).isEqualTo(7);
             assertThatExceptionOfType(NonWritableChannelException.class).isThrownBy(() -> read.truncate(0));
         }

@@ -41,9 +41,9 @@ class FileJournalTest {
     private final SimulatedDisk simulated = new SimulatedDisk();
     private final GatedDisk disk =
             new GatedDisk(simulated, path -> path.toString().endsWith(".journal"));
-    private final Queue<Round> groupCommits = new ConcurrentLinkedQueue<>();
+    private final Queue<SyncedGroupCommit> groupCommits = new ConcurrentLinkedQueue<>();
 
-    private record Round(int commands, int bytes) {}
+    private record SyncedGroupCommit(int commands, int bytes) {}
 
     private FileJournal open(StateMachine machine) throws IOException {
         return FileJournal.open(
@@ -52,7 +52,7 @@ class FileJournalTest {
                 DIRECTORY,
                 1,
                 machine,
-                (commands, bytes, placedBytes, nanos) -> groupCommits.add(new Round(commands, bytes)),
+                (commands, bytes, placedBytes, nanos) -> groupCommits.add(new SyncedGroupCommit(commands, bytes)),
                 Thread::new,
                 Runnable::run,
                 new Random(1),
@@ -81,7 +81,7 @@ class FileJournalTest {
         try (FileJournal journal = open(new RecordingStateMachine())) {
             submitBehindOne(journal, commands(50)).forEach(CompletableFuture::join);
         }
-        assertThat(groupCommits).extracting(Round::commands).containsExactly(1, 50);
+        assertThat(groupCommits).extracting(SyncedGroupCommit::commands).containsExactly(1, 50);
     }
 
     @Test
@@ -115,7 +115,7 @@ class FileJournalTest {
             submitBehindOne(journal, List.of(command("a"), command(large), command("b")))
                     .forEach(CompletableFuture::join);
         }
-        assertThat(groupCommits).extracting(Round::commands).containsExactly(1, 1, 1, 1);
+        assertThat(groupCommits).extracting(SyncedGroupCommit::commands).containsExactly(1, 1, 1, 1);
         assertThat(recoverable()).containsExactly("first", "a", large, "b");
     }
 

@@ -37,7 +37,7 @@ public final class RecordingStateMachine implements StateMachine {
     }
 
     /** Abbreviates a long text, so that large commands do not fill the heap. */
-    public static String remembered(String text) {
+    public static String abbreviate(String text) {
         return text.length() <= LENGTH_MAX
                 ? text
                 : "%s… (%d, %08x)".formatted(text.substring(0, 10), text.length(), text.hashCode());
@@ -61,7 +61,7 @@ public final class RecordingStateMachine implements StateMachine {
             throw new IllegalStateException("broken by " + text);
         }
         synchronized (this) {
-            applied.add(remembered(text));
+            applied.add(abbreviate(text));
             indexes.add(index);
         }
         isApplying = false;
@@ -77,7 +77,7 @@ public final class RecordingStateMachine implements StateMachine {
     }
 
     /**
-     * Returns the {@linkplain #remembered abbreviated} texts of the applied commands in order, including rejected ones.
+     * Returns the {@linkplain #abbreviate abbreviated} texts of the applied commands in order, including rejected ones.
      */
     public synchronized List<String> applied() {
         return List.copyOf(applied);

@@ -58,7 +58,7 @@ public final class SimulatedRaftLog {
                 Boolean isCommitted = isUnansweredCommitted;
                 isUnansweredCommitted = null;
                 if (isCommitted != null && !isCommitted) {
-                    proposal.doubt(new IOException("the leader was deposed"));
+                    proposal.failWithUnknownOutcome(new IOException("the leader was deposed"));
                     return;
                 }
                 last = new LogPosition(last.term(), last.index() + 1);
@@ -66,7 +66,7 @@ public final class SimulatedRaftLog {
                 entries.add(new Committed(last, copy.put(proposal.entry()).flip()));
                 if (isCommitted != null) {
                     deliver(1);
-                    proposal.doubt(new IOException("the leader was deposed"));
+                    proposal.failWithUnknownOutcome(new IOException("the leader was deposed"));
                     return;
                 }
                 applied++;

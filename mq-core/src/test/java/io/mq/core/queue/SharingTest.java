@@ -20,7 +20,7 @@ class SharingTest extends QueueFixture {
 
     /** A worker that never settles its messages. */
     private static final class Holder implements Worker {
-        final List<Integer> parcels = new CopyOnWriteArrayList<>();
+        final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
 
         @Override
         public int availableCredit() {
@@ -29,14 +29,14 @@ class SharingTest extends QueueFixture {
 
         @Override
         public void take(LeasedBatch leasedBatch) {
-            parcels.add(leasedBatch.count());
+            batchSizes.add(leasedBatch.count());
         }
 
         @Override
         public void end(BrokerException reason) {}
 
         int held() {
-            return parcels.stream().mapToInt(count -> count).sum();
+            return batchSizes.stream().mapToInt(count -> count).sum();
         }
     }
 
@@ -62,7 +62,7 @@ class SharingTest extends QueueFixture {
         publish(2 * WORKERS * PREFETCH, i -> record("m"));
 
         awaitHeld(workers, WORKERS * PREFETCH);
-        assertThat(workers).allSatisfy(worker -> assertThat(worker.parcels).containsExactly(PREFETCH));
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.batchSizes).containsExactly(PREFETCH));
     }
 
     @Test

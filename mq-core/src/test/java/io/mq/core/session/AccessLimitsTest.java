@@ -108,7 +108,7 @@ class AccessLimitsTest extends SessionFixture {
         for (int period = 0; period < 2; period++) {
             forwarded("admin");
             now = now.plus(Accounts.IDLE_PERIOD);
-            sessions.endLost();
+            sessions.endUnauthorized();
         }
 
         assertThat(sessions.accounts()).extracting(Account::user).containsExactlyInAnyOrder("admin", "streaming");

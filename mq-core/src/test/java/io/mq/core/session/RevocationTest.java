@@ -61,11 +61,11 @@ class RevocationTest extends SessionFixture {
     @Test
     void revocationEndsWaitingCallsBeforeAnyMessageArrives() {
         List<CompletableFuture<?>> calls = waitingCalls();
-        sessions.endLost();
+        sessions.endUnauthorized();
         assertThat(calls).noneMatch(CompletableFuture::isDone);
 
         deny("bob", "consume topic:news");
-        sessions.endLost();
+        sessions.endUnauthorized();
 
         calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, () -> call.getNow(null)));
         fixture.publish("news", "secret");

@@ -109,10 +109,10 @@ class SessionsTest {
                 chain -> !chain.isEmpty(),
                 others,
                 new KeptAudit(),
-                new SessionPlatform(this::tellTime, nanos::get, new Random(1)));
+                new SessionPlatform(this::readClock, nanos::get, new Random(1)));
     }
 
-    private Instant tellTime() {
+    private Instant readClock() {
         if (Thread.currentThread().getName().equals("mq-passwords")) {
             afterHashing.getAndSet(() -> {}).run();
         }
@@ -224,12 +224,12 @@ class SessionsTest {
         publishing
                 .authorizer()
                 .require(io.mq.core.access.Operation.PUBLISH, io.mq.core.access.Resource.Kind.TOPIC, "orders");
-        sessions.endLost();
+        sessions.endUnauthorized();
         assertThat(ends).isEmpty();
 
         AccessRule rule = new AccessRule(true, Subject.user("alice"), Permission.parse("publish topic:orders"));
         fixture.broker().accessEntries().delete(rule.toEntry().key()).join();
-        sessions.endLost();
+        sessions.endUnauthorized();
         assertThat(ends).extracting(BrokerException::reason).containsExactly(Reason.PERMISSION_DENIED);
 
         idle.close();
@@ -237,7 +237,7 @@ class SessionsTest {
         assertRefused(Reason.UNAUTHENTICATED, () -> alice.describeTopic("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "secret")));
         assertThat(signIn(basic("alice", "other")).topics()).hasSize(2);
-        sessions.endLost();
+        sessions.endUnauthorized();
         assertThat(ends).hasSize(1);
     }
 
@@ -611,7 +611,7 @@ class SessionsTest {
             fixture.publish(topic, "m");
             fixture.broker().groups().commit("g", topic, 0, 0, "").join();
             for (int i = 0; i < 3; i++) {
-                fixture.broker().groups().stuckReaders().ended(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
+                fixture.broker().groups().stuckReaders().recordDisconnect(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
             }
         }
         Session alice = aliceWithoutRoles();

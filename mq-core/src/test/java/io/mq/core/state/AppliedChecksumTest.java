@@ -22,7 +22,7 @@ class AppliedChecksumTest {
     private static final int COMMANDS = 400;
 
     private static void applyEntry(StateFixture replica, Command<?> command, int crc) {
-        replica.answer(command);
+        replica.applyAndDescribe(command);
         replica.state().entryApplied(replica.position().index(), crc);
     }
 

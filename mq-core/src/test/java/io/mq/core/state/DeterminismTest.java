@@ -38,7 +38,7 @@ class DeterminismTest {
         List<String> answers = new ArrayList<>();
         List<Command<?>> commands = CommandMix.of(seed, COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
-            answers.add(fixture.answer(commands.get(i)));
+            answers.add(fixture.applyAndDescribe(commands.get(i)));
             if (flushing.isDueAfter(i)) {
                 assertThat(fixture.state().reveal()).isTrue();
             }
@@ -106,7 +106,7 @@ class DeterminismTest {
             StateFixture replayed = StateFixture.create();
             List<String> answers = new ArrayList<>();
             for (Command<?> command : CommandMix.of(seed, COMMANDS)) {
-                answers.add(replayed.answer(StateFixture.journaled(command)));
+                answers.add(replayed.applyAndDescribe(StateFixture.journaled(command)));
             }
             replayed.state().reveal();
             assertSame(new Outcome(answers, replayed.content()), run(seed, i -> true));
@@ -125,7 +125,7 @@ class DeterminismTest {
             int checkpointed = 0;
             List<Command<?>> commands = CommandMix.of(seed, COMMANDS);
             for (int i = 0; i < COMMANDS; i++) {
-                fixture.answer(commands.get(i));
+                fixture.applyAndDescribe(commands.get(i));
                 int dice = random.nextInt(40);
                 if (dice < 20) {
                     fixture.state().reveal();
@@ -137,7 +137,7 @@ class DeterminismTest {
                     fixture = restart(fixture, store, random);
                     List<Command<?>> again = CommandMix.of(seed, COMMANDS);
                     for (Command<?> command : again.subList(checkpointed, i + 1)) {
-                        fixture.answer(StateFixture.journaled(command));
+                        fixture.applyAndDescribe(StateFixture.journaled(command));
                     }
                 }
             }
@@ -155,7 +155,7 @@ class DeterminismTest {
     void discardedStateEqualsANewState() {
         Seeds.forEach(SEEDS, random -> {
             StateFixture fixture = StateFixture.create();
-            CommandMix.of(random.nextLong(), COMMANDS).forEach(fixture::answer);
+            CommandMix.of(random.nextLong(), COMMANDS).forEach(fixture::applyAndDescribe);
             fixture.state().discard();
             assertThat(fixture.state().reveal()).isTrue();
             assertThat(fixture.state()

@@ -220,7 +220,7 @@ class ProducerStatesTest {
     void lastUseIndexRemovesEmptyBuckets() {
         ProducersByUse byUse = new ProducersByUse();
         ProducerState first = new ProducerState(1, 1, 0);
-        ProducerState used = new ProducerState(1, 1, 3 * ProducersByUse.GRAIN_MILLIS);
+        ProducerState used = new ProducerState(1, 1, 3 * ProducersByUse.BUCKET_MILLIS);
         byUse.changed(null, first);
         byUse.changed(first, used);
         assertThat(byUse.minutes()).isEqualTo(1);

@@ -90,7 +90,7 @@ class QueueModelTest {
 
     @Test
     void queueNeverLosesMessagesRedeliversSettledOnesOrBreaksKeyOrder() {
-        Seeds.forEach(SEEDS, random -> new Run(random).toItsEnd());
+        Seeds.forEach(SEEDS, random -> new Run(random).runToCompletion());
 
         if (Seeds.areMany()) {
             assertThat(EnumSet.complementOf(EnumSet.copyOf(seen)))
@@ -113,7 +113,7 @@ class QueueModelTest {
         private final List<String> answers = new ArrayList<>();
         private final List<Arrival> published = new ArrayList<>();
         private final List<MessageSettlement> tokens = new ArrayList<>();
-        private final List<CopyMessagesCommand> burials = new ArrayList<>();
+        private final List<CopyMessagesCommand> deadLetterCommands = new ArrayList<>();
         private Replica leader = new Replica();
         private Replica follower = new Replica();
         private long now = 1_000_000;
@@ -149,7 +149,7 @@ class QueueModelTest {
             return leader.fixture.state().backlogs().find(QUEUE).orElseThrow();
         }
 
-        void toItsEnd() throws IOException {
+        void runToCompletion() throws IOException {
             for (int step = 0; step < STEPS; step++) {
                 step(random.nextInt(100));
                 compare();
@@ -265,15 +265,15 @@ class QueueModelTest {
                     .map(item -> new Source(item.offset(), item.content(), 10))
                     .toList();
             if (!dead.isEmpty()) {
-                burials.add(new CopyMessagesCommand(
+                deadLetterCommands.add(new CopyMessagesCommand(
                         QUEUE,
                         Purpose.DEAD_LETTER,
                         dead,
                         DEAD_LETTERS,
                         RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
-                assertThat(commit(burials.get(burials.size() - 1))).isTrue();
+                assertThat(commit(deadLetterCommands.get(deadLetterCommands.size() - 1))).isTrue();
                 deadLettered += dead.size();
-                assertThat(commit(any(burials))).as("repeated dead-lettering").isFalse();
+                assertThat(commit(any(deadLetterCommands))).as("repeated dead-lettering").isFalse();
             }
         }
 
@@ -306,7 +306,7 @@ class QueueModelTest {
 
         private void follow(Replica replica) {
             for (int i = (int) replica.fixture.position().index(); i < log.size(); i++) {
-                assertThat(replica.fixture.answer(StateFixture.journaled(log.get(i))))
+                assertThat(replica.fixture.applyAndDescribe(StateFixture.journaled(log.get(i))))
                         .as("answer %d", i)
                         .isEqualTo(answers.get(i));
             }
@@ -318,8 +318,8 @@ class QueueModelTest {
             for (int number = 0; number < model.size(); number++) {
                 Optional<Item> item = backlog.find(FIRST + number);
                 DeliveryState state = item.isPresent()
-                        ? item.get().status().shown()
-                        : backlog.endOf(FIRST + number).orElseThrow();
+                        ? item.get().status().deliveryState()
+                        : backlog.finalStateOf(FIRST + number).orElseThrow();
                 seen.add(state);
                 if (state != model.state(number)
                         || (item.isPresent() && item.get().attempts() != model.attempts(number))) {

@@ -94,7 +94,7 @@ public final class StateFixture {
     }
 
     /** Applies the command and returns its result or rejection as a string for comparison. */
-    String answer(Command<?> command) {
+    String applyAndDescribe(Command<?> command) {
         try {
             return String.valueOf(apply(command));
         } catch (BrokerException e) {
@@ -199,7 +199,7 @@ public final class StateFixture {
                                 backlog.next(),
                                 backlog.redriveProgress(),
                                 LongStream.range(0, backlog.next())
-                                        .mapToObj(offset -> List.of(backlog.find(offset), backlog.endOf(offset)))
+                                        .mapToObj(offset -> List.of(backlog.find(offset), backlog.finalStateOf(offset)))
                                         .toList())));
         return queues;
     }

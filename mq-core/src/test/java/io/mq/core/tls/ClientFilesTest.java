@@ -61,7 +61,7 @@ class ClientFilesTest {
         return NodeTls.from(configuration, Optional.empty()).forClients().orElseThrow();
     }
 
-    private static String[] shown(LiveCertificates certificates) {
+    private static String[] chainSubjects(LiveCertificates certificates) {
         return certificates.contents().identity().chain().stream()
                 .map(certificate -> certificate.getSubjectX500Principal().getName())
                 .toArray(String[]::new);
@@ -90,7 +90,7 @@ class ClientFilesTest {
     void acceptsEachPrivateKeyFormat(String form, String name, String conversion) throws Exception {
         openSsl.run("%s -in %s.key -out key".formatted(conversion, name));
 
-        assertThat(shown(read(CERTIFICATE, name + ".pem", KEY, "key", PASSWORD, "password")))
+        assertThat(chainSubjects(read(CERTIFICATE, name + ".pem", KEY, "key", PASSWORD, "password")))
                 .as(form)
                 .containsExactly("CN=" + name);
     }
@@ -101,14 +101,14 @@ class ClientFilesTest {
         openSsl.run("ec -in server.key -no_public -out key");
         openSsl.join("curve-and-key", "curve", "key");
 
-        assertThat(shown(read(CERTIFICATE, "server.pem", KEY, "curve-and-key"))).containsExactly("CN=server");
+        assertThat(chainSubjects(read(CERTIFICATE, "server.pem", KEY, "curve-and-key"))).containsExactly("CN=server");
     }
 
     @Test
     void unorderedCertificatesAreSortedIntoChain() throws Exception {
         openSsl.join("mixed.pem", "root.pem", "server.key", "between.pem", "server.pem");
 
-        assertThat(shown(read(CERTIFICATE, "mixed.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
+        assertThat(chainSubjects(read(CERTIFICATE, "mixed.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
     }
 
     @ParameterizedTest
@@ -118,7 +118,7 @@ class ClientFilesTest {
                 + Files.readString(openSsl.file("chain.pem")) + "\n\n" + Files.readString(openSsl.file("server.key"));
         Files.writeString(openSsl.file("windows.pem"), text.replace("\n", "\r\n"), Charset.forName(charset));
 
-        assertThat(shown(read(CERTIFICATE, "windows.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
+        assertThat(chainSubjects(read(CERTIFICATE, "windows.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
     }
 
     @Test
@@ -158,7 +158,7 @@ class ClientFilesTest {
     void acceptsPkcs12File() throws Exception {
         openSsl.run("pkcs12 -export -inkey server.key -in chain.pem -out server.p12 -passout file:password");
 
-        assertThat(shown(read(CERTIFICATE, "server.p12", PASSWORD, "password")))
+        assertThat(chainSubjects(read(CERTIFICATE, "server.p12", PASSWORD, "password")))
                 .containsExactly("CN=server", "CN=between", "CN=root");
     }
 
@@ -170,13 +170,13 @@ class ClientFilesTest {
 
         copy("rsa.pem", "live.pem");
         live.refresh();
-        assertThat(shown(live)).containsExactly("CN=server");
+        assertThat(chainSubjects(live)).containsExactly("CN=server");
         assertThat(live.problem())
                 .hasValueSatisfying(text -> assertThat(text).contains("no certificate for the private key"));
 
         copy("rsa.key", "live.key");
         live.refresh();
-        assertThat(shown(live)).containsExactly("CN=rsa");
+        assertThat(chainSubjects(live)).containsExactly("CN=rsa");
         X509Certificate[] chain =
                 live.keyManager().getCertificateChain(live.keyManager().chooseEngineServerAlias("RSA", null, null));
         assertThat(chain[0].getSubjectX500Principal().getName()).isEqualTo("CN=rsa");

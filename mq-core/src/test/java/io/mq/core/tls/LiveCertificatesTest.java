@@ -97,7 +97,7 @@ class LiveCertificatesTest {
 
     private void assertWarns(Contents contents, Duration notice, String text) {
         LiveCertificates live = serving(contents);
-        now = contents.end().minus(notice);
+        now = contents.expiresAt().minus(notice);
         assertThat(live.renewalDue()).isEqualTo(now);
         assertThat(live.problem()).isEmpty();
 

@@ -142,8 +142,8 @@ class NodeFilesTest {
 
         assertThat(certificates.trustManager().getAcceptedIssuers())
                 .isEqualTo(authority.certificates().orElseThrow().trustManager().getAcceptedIssuers());
-        assertThat(certificates.end())
-                .isEqualTo(authority.certificates().orElseThrow().end());
+        assertThat(certificates.expiresAt())
+                .isEqualTo(authority.certificates().orElseThrow().expiresAt());
     }
 
     @Test

@@ -86,12 +86,12 @@ class NodeTlsTest {
     @Test
     void cachedNodeValidationExpiresWithCertificate() {
         LiveCertificates nodes = of().forNodes().orElseThrow();
-        Instant[] now = {nodes.end().minusSeconds(1)};
+        Instant[] now = {nodes.expiresAt().minusSeconds(1)};
         InstantSource clock = () -> now[0];
         PeerCertificates peers = new PeerCertificates(Optional.of(nodes), clock);
         assertThat(peers.isNode(chain(nodes))).isTrue();
 
-        now[0] = nodes.end().plus(Duration.ofSeconds(1));
+        now[0] = nodes.expiresAt().plus(Duration.ofSeconds(1));
 
         assertThat(peers.isKnown(chain(nodes))).isFalse();
     }

@@ -52,7 +52,7 @@ final class DerbyDatabase implements Closeable {
             try {
                 create(directory);
             } catch (IOException e) {
-                throw DiskFullException.explains(e, directory) ? new DiskFullException(directory, e) : e;
+                throw DiskFullException.isDiskFull(e, directory) ? new DiskFullException(directory, e) : e;
             }
         }
         return database;
@@ -70,7 +70,7 @@ final class DerbyDatabase implements Closeable {
             database.source.setCreateDatabase("create");
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
         }
-        forceTree(unfinished);
+        fsyncTree(unfinished);
         Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
         force(directory.getParent());
     }
@@ -90,7 +90,7 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
-    private static void forceTree(Path root) throws IOException {
+    private static void fsyncTree(Path root) throws IOException {
         for (Path path : tree(root, Comparator.reverseOrder())) {
             force(path);
         }

@@ -41,7 +41,7 @@ final class DerbyFailures {
      */
     static void throwIfDiskFull(Path database, Exception failure) throws DiskFullException {
         if (failure instanceof SQLException
-                && chain(failure).anyMatch(each -> DiskFullException.explains(each, database))) {
+                && chain(failure).anyMatch(each -> DiskFullException.isDiskFull(each, database))) {
             throw new DiskFullException(database, new IOException(failure));
         }
     }
@@ -64,7 +64,7 @@ final class DerbyFailures {
         // Use the innermost exception. Derby's outer message often just refers to the next exception.
         Throwable root = chain(failure).reduce((outer, inner) -> inner).orElseThrow();
         String cause = firstLine(root instanceof SQLException ? root.getMessage() : root.toString());
-        return mayBeDamage && chain(failure).noneMatch(DerbyFailures::isOfTheSystem)
+        return mayBeDamage && chain(failure).noneMatch(DerbyFailures::isEnvironmentFailure)
                 ? new CorruptFileException(directory, "the checkpoint database is damaged: " + cause, failure)
                 : new IOException(
                         "the checkpoint store cannot be %s in %s: %s".formatted(action, directory, cause), failure);
@@ -75,7 +75,7 @@ final class DerbyFailures {
         return line.substring(0, Math.min(line.length(), MESSAGE_CHARS_MAX));
     }
 
-    private static boolean isOfTheSystem(Throwable failure) {
+    private static boolean isEnvironmentFailure(Throwable failure) {
         return failure instanceof OutOfMemoryError
                 || failure instanceof AccessDeniedException
                 || stateOf(failure).equals(BOOTED_ELSEWHERE)

@@ -25,13 +25,13 @@ record JwtConfig(URI keys, String issuer, String audience, String userClaim, Str
                 .get(JwtSettings.KEYS)
                 .map(keys -> new JwtConfig(
                         keys,
-                        needed(configuration, JwtSettings.ISSUER),
-                        needed(configuration, JwtSettings.AUDIENCE),
+                        required(configuration, JwtSettings.ISSUER),
+                        required(configuration, JwtSettings.AUDIENCE),
                         configuration.get(JwtSettings.USER_CLAIM),
                         configuration.get(JwtSettings.ROLES_CLAIM)));
     }
 
-    private static String needed(Configuration configuration, Setting<String> setting) {
+    private static String required(Configuration configuration, Setting<String> setting) {
         String text = configuration.get(setting);
         if (text.isEmpty()) {
             throw new StartupException(

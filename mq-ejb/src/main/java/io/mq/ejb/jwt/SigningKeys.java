@@ -37,7 +37,7 @@ record SigningKeys(List<JWK> keys) {
     /** Returns the keys that fit the header's algorithm and, if the header has one, its key id. */
     List<JWK> candidates(JWSHeader header) {
         return keys.stream()
-                .filter(key -> isGoodFor(key, header.getAlgorithm()))
+                .filter(key -> supports(key, header.getAlgorithm()))
                 .filter(key -> header.getKeyID() == null || header.getKeyID().equals(key.getKeyID()))
                 .toList();
     }
@@ -51,11 +51,11 @@ record SigningKeys(List<JWK> keys) {
         return false;
     }
 
-    private static boolean isGoodFor(JWK key, JWSAlgorithm algorithm) {
-        return (key.getAlgorithm() == null || key.getAlgorithm().equals(algorithm)) && isOfItsKind(key, algorithm);
+    private static boolean supports(JWK key, JWSAlgorithm algorithm) {
+        return (key.getAlgorithm() == null || key.getAlgorithm().equals(algorithm)) && matchesKeyType(key, algorithm);
     }
 
-    private static boolean isOfItsKind(JWK key, JWSAlgorithm algorithm) {
+    private static boolean matchesKeyType(JWK key, JWSAlgorithm algorithm) {
         if (key instanceof RSAKey) {
             return JWSAlgorithm.Family.RSA.contains(algorithm);
         }

@@ -29,7 +29,7 @@ public final class BrokerMetrics implements BrokerListener {
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** Histogram buckets for fsync latency, ranging from a fast disk to a failing disk. */
-    private static final double[] FORCE_SECONDS = {
+    private static final double[] FSYNC_SECONDS = {
         0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5
     };
 
@@ -41,18 +41,18 @@ public final class BrokerMetrics implements BrokerListener {
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     private final Histogram publishSeconds = histogram(
-            "mq_publish", "Time from a message's arrival at the broker to its acknowledgement.", FORCE_SECONDS);
+            "mq_publish", "Time from a message's arrival at the broker to its acknowledgement.", FSYNC_SECONDS);
 
     private final Histogram deliverySeconds =
             histogram("mq_delivery", "Age of the oldest message in each delivery to a consumer.", DELIVERY_SECONDS);
 
-    private final Histogram forceSeconds =
-            histogram("mq_journal_force", "Fsync time of one group commit of the journal.", FORCE_SECONDS);
+    private final Histogram fsyncSeconds =
+            histogram("mq_journal_force", "Fsync time of one group commit of the journal.", FSYNC_SECONDS);
 
     private final Histogram commitSeconds = histogram(
             "mq_journal_commit",
             "Time from this node's proposal of a Raft entry until a majority has it on disk.",
-            FORCE_SECONDS);
+            FSYNC_SECONDS);
 
     private final Histogram checkpointSeconds =
             histogram("mq_checkpoint", "Duration of a checkpoint.", CHECKPOINT_SECONDS);
@@ -93,18 +93,18 @@ public final class BrokerMetrics implements BrokerListener {
      * certificate.
      */
     public void addCertificatesOf(NodeTls tls) {
-        tls.forClients().ifPresent(shown -> {
-            timestamp("mq_certificate_expiry_timestamp_seconds", "Expiry time of the server certificate.", shown::end);
+        tls.forClients().ifPresent(certificates -> {
+            timestamp("mq_certificate_expiry_timestamp_seconds", "Expiry time of the server certificate.", certificates::expiresAt);
             timestamp(
                     "mq_certificate_renewal_due_timestamp_seconds",
                     "Time at which the server certificate is due for renewal.",
-                    shown::renewalDue);
+                    certificates::renewalDue);
         });
         tls.forNodes()
-                .ifPresent(shown -> timestamp(
+                .ifPresent(certificates -> timestamp(
                         "mq_cluster_certificate_renewal_due_timestamp_seconds",
                         "Time at which this node's cluster certificate is due for renewal.",
-                        shown::renewalDue));
+                        certificates::renewalDue));
     }
 
     private void timestamp(String name, String help, Supplier<Instant> time) {
@@ -167,7 +167,7 @@ public final class BrokerMetrics implements BrokerListener {
 
     @Override
     public void groupCommitSynced(int commands, int bytes, long placed, long forceNanos) {
-        forceSeconds.observe(forceNanos / NANOS_PER_SECOND);
+        fsyncSeconds.observe(forceNanos / NANOS_PER_SECOND);
         journalCommands.inc(commands);
         journalBytes.inc(bytes);
         placedBytes.inc(placed);

@@ -28,7 +28,7 @@ final class QueueMetricSnapshots {
         Labels labels = Labels.of("group", group, "topic", queue.topic());
         queue.counts().forEach((state, count) -> {
             Labels ofState = labels.add("state", state.toString());
-            if (QueueStatistics.ENDS.contains(state)) {
+            if (QueueStatistics.FINAL_STATES.contains(state)) {
                 ended.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .labels(ofState)
                         .value((double) count)

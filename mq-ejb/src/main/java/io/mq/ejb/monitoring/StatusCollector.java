@@ -78,7 +78,7 @@ final class StatusCollector implements MultiCollector {
                 status.checkpointAge().toMillis() / 1000.0));
         all.add(gauge("mq_journal_replayable_bytes", "Journal bytes that a restart would have to replay now.", (double)
                 status.replayableJournalBytes()));
-        all.add(gauge("mq_damages", "Locations where stored data was found to be corrupt.", status.damages()));
+        all.add(gauge("mq_damages", "Locations where stored data was found to be corrupt.", status.corruptionCount()));
         EncryptionStatus encryption = status.encryption();
         all.add(gauge(
                 "mq_encryption_active",

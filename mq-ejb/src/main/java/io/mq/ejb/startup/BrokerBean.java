@@ -104,15 +104,15 @@ public class BrokerBean {
             Optional<ClusterConfig> cluster = ClusterConfig.from(configuration);
             tls = NodeTls.from(configuration, cluster.flatMap(ClusterConfig::certificates));
             LOG.log(Level.INFO, tls.description());
-            requireNodesThatKnowEachOther(cluster);
+            requireNodeCertificates(cluster);
             certificates = CertificateWatch.start(tls);
             singleSignOn = JwtUsers.from(configuration, containerUsers());
             metrics = new BrokerMetrics();
             broker = open(config, cluster);
-            broker.status().addProblemsOf(tls::problems);
+            broker.status().addProblemSource(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
             metrics.addStatusOf(broker);
-            singleSignOn.ifPresent(users -> broker.status().addProblemsOf(users::problems));
+            singleSignOn.ifPresent(users -> broker.status().addProblemSource(users::problems));
             sessions = new Sessions(
                     broker,
                     SessionConfig.from(configuration),
@@ -120,7 +120,7 @@ public class BrokerBean {
                     singleSignOn.<ExternalUsers>map(users -> users).orElseGet(this::containerUsers),
                     audit(),
                     SessionPlatform.real());
-            FirstAdministrator.admit(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
+            FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
             metrics.addSignInsOf(sessions);
             metrics.addCertificatesOf(tls);
         } catch (StartupException e) {
@@ -128,7 +128,7 @@ public class BrokerBean {
             throw e;
         }
         report(broker.status());
-        tls.forClients().ifPresent(shown -> StartupReport.started("tls", "true"));
+        tls.forClients().ifPresent(serverCertificates -> StartupReport.started("tls", "true"));
         if (configuration.get(AccessSettings.SIGN_IN) == SignIn.REQUIRED) {
             StartupReport.started("sign-in", "true");
         }
@@ -138,7 +138,7 @@ public class BrokerBean {
      * Fails if a cluster has authentication enabled but no node certificates. When a node forwards a call, it passes on
      * the caller's user name. The receiving node trusts that name only if the sender has a node certificate.
      */
-    private void requireNodesThatKnowEachOther(Optional<ClusterConfig> cluster) {
+    private void requireNodeCertificates(Optional<ClusterConfig> cluster) {
         boolean isSigningIn = configuration.get(AccessSettings.SIGN_IN) != SignIn.OFF;
         if (isSigningIn && cluster.isPresent() && tls.forNodes().isEmpty()) {
             throw new StartupException(

@@ -40,8 +40,8 @@ final class FirstAdministrator {
     private final Broker broker;
     private final Path file;
     private final User user;
-    private final Executor later = CompletableFuture.delayedExecutor(
-            RETRY_SECONDS, TimeUnit.SECONDS, ClusterThreads.few("mq-first-administrator", 1, 1));
+    private final Executor retryExecutor = CompletableFuture.delayedExecutor(
+            RETRY_SECONDS, TimeUnit.SECONDS, ClusterThreads.boundedPool("mq-first-administrator", 1, 1));
 
     private FirstAdministrator(Broker broker, Path file, User user) {
         this.broker = broker;
@@ -55,12 +55,12 @@ final class FirstAdministrator {
      * @param given the configured file, which is never deleted and applies only while no user exists
      * @throws StartupException if the file cannot be read
      */
-    static void admit(Broker broker, Optional<Path> given) {
+    static void create(Broker broker, Optional<Path> given) {
         Path file = broker.status().dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
-            new FirstAdministrator(broker, file, read(file)).admit();
+            new FirstAdministrator(broker, file, read(file)).create();
         } else {
-            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path)).admitIfFirst());
+            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path)).createIfNoUsers());
         }
     }
 
@@ -95,7 +95,7 @@ final class FirstAdministrator {
      * applied, which is the case if the stored user's origin equals the file's id. This node's state may be stale, so
      * the state machine repeats that check.
      */
-    private void admit() {
+    private void create() {
         boolean isDone = broker.accessEntries()
                 .policy()
                 .user(user.name())
@@ -103,14 +103,14 @@ final class FirstAdministrator {
                 .isPresent();
         var unused = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
                 .thenRun(this::delete)
-                .exceptionally(failure -> tryAgain(failure, this::admit));
+                .exceptionally(failure -> tryAgain(failure, this::create));
     }
 
     /**
      * Creates the user only if no users exist. Catches up with the cluster first. Otherwise a node that has lost its
      * data would see no users, and could recreate a deleted administrator.
      */
-    private void admitIfFirst() {
+    private void createIfNoUsers() {
         var unused = broker.caughtUp()
                 .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
                         ? put(Expected.NOTHING)
@@ -120,7 +120,7 @@ final class FirstAdministrator {
                         LOG.log(Level.INFO, "''{0}'' is an administrator", user.name());
                     }
                 })
-                .exceptionally(failure -> tryAgain(failure, this::admitIfFirst));
+                .exceptionally(failure -> tryAgain(failure, this::createIfNoUsers));
     }
 
     /**
@@ -148,7 +148,7 @@ final class FirstAdministrator {
         boolean isStopping = cause instanceof BrokerException refusal && refusal.reason() == Reason.SHUTTING_DOWN;
         if (!isStopping) {
             LOG.log(Level.INFO, "''{0}'' is not an administrator yet: {1}", user.name(), cause.getMessage());
-            later.execute(attempt);
+            retryExecutor.execute(attempt);
         }
         return null;
     }

@@ -18,7 +18,7 @@ class InitialSnapshotTest {
 
     @Test
     void snapshotFetchIsRateLimited(@TempDir Path directory) throws IOException {
-        LocalCluster.storeAlone(directory.resolve("n1"), Collections.nCopies(10, "x".repeat(400 << 10)));
+        LocalCluster.storeOnStandaloneNode(directory.resolve("n1"), Collections.nCopies(10, "x".repeat(400 << 10)));
         try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
             cluster.start("n1", directory.resolve("n1"));
             cluster.startThrottled("n2", directory.resolve("n2"), 1 << 20);

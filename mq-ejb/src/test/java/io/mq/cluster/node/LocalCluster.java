@@ -136,7 +136,7 @@ final class LocalCluster implements Closeable {
     }
 
     /** Stores messages on a standalone node, and stops the node. */
-    static void storeAlone(Path data, List<String> payloads) throws IOException {
+    static void storeOnStandaloneNode(Path data, List<String> payloads) throws IOException {
         try (Broker broker = Broker.open(
                 config(data, Map.of()), BrokerPlatform.real(new BrokerMetrics()), TemplateCheckpointStore::new)) {
             payloads.forEach(payload -> publish(broker, payload));

@@ -57,7 +57,7 @@ class ShardsTest {
     }
 
     @BeforeEach
-    void awaitASpread() {
+    void awaitBalancedLeaders() {
         await().atMost(SOON).until(() -> leaders().size() == 3);
     }
 
@@ -186,11 +186,11 @@ class ShardsTest {
                 .start(ProducerOpenRequest.of("numbered", 7))
                 .join();
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(publishNumbered("n2", partition, first.producer().epoch(), 0)
+            assertThat(publishIdempotent("n2", partition, first.producer().epoch(), 0)
                             .join()
                             .isDuplicate())
                     .isFalse();
-            assertThat(publishNumbered("n3", partition, first.producer().epoch(), 0)
+            assertThat(publishIdempotent("n3", partition, first.producer().epoch(), 0)
                             .join()
                             .isDuplicate())
                     .isTrue();
@@ -204,7 +204,7 @@ class ShardsTest {
                 .hasSize(PARTITIONS)
                 .allSatisfy((partition, next) -> assertThat(next).isEqualTo(1));
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(publishNumbered("n1", partition, first.producer().epoch(), 1))
+            assertThat(publishIdempotent("n1", partition, first.producer().epoch(), 1))
                     .failsWithin(SOON)
                     .withThrowableThat()
                     .havingCause()
@@ -214,7 +214,7 @@ class ShardsTest {
         }
     }
 
-    private static CompletableFuture<Published> publishNumbered(String nodeId, int partition, int epoch, int sequence) {
+    private static CompletableFuture<Published> publishIdempotent(String nodeId, int partition, int epoch, int sequence) {
         RecordBatch batch = RecordBatch.of(List.of(record("numbered")));
         batch.stampProducer(7, epoch, sequence);
         return broker(nodeId).batchPublisher().publish("numbered", OptionalInt.of(partition), batch, Optional.empty());

@@ -47,7 +47,7 @@ class DamagedDataDirectoryTest {
     private static final String TOPIC = "precious";
 
     @TempDir
-    private static Path sound;
+    private static Path intact;
 
     @TempDir
     private Path root;
@@ -56,7 +56,7 @@ class DamagedDataDirectoryTest {
 
     @BeforeAll
     static void storeAMessage() throws IOException {
-        try (Broker broker = open(sound)) {
+        try (Broker broker = open(intact)) {
             broker.topics().create(TOPIC, 1, TopicConfig.DEFAULTS).join();
             broker.publisher()
                     .publish(new PublishRequest(
@@ -70,13 +70,13 @@ class DamagedDataDirectoryTest {
             }
         }
         // Start once more, so that these commands are no longer in the journal but only in the database.
-        open(sound).close();
+        open(intact).close();
     }
 
     @BeforeEach
     void copy() throws IOException {
-        for (Path path : DerbyDatabase.tree(sound, Comparator.naturalOrder())) {
-            Files.copy(path, root.resolve(sound.relativize(path)), StandardCopyOption.REPLACE_EXISTING);
+        for (Path path : DerbyDatabase.tree(intact, Comparator.naturalOrder())) {
+            Files.copy(path, root.resolve(intact.relativize(path)), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
@@ -120,7 +120,7 @@ class DamagedDataDirectoryTest {
         Files.write(file, content);
     }
 
-    private void assertRefusedAndNamed(String... texts) throws IOException {
+    private void assertCorruptionReported(String... texts) throws IOException {
         Map<Path, String> segments = contents(root.resolve("shards"));
 
         assertThat(inspect()).isEqualTo(StartupFailure.CORRUPT_DATA.exitStatus());
@@ -156,14 +156,14 @@ class DamagedDataDirectoryTest {
     void flippedBitInATableIsReported() throws IOException {
         flipBit(filesWith(TOPIC).get(0), TOPIC);
 
-        assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
+        assertCorruptionReported("the checkpoint database is damaged", "Invalid checksum");
     }
 
     @Test
     void flippedBitInAnIndexIsReported() throws IOException {
         flipBit(filesWith("indexed").get(1), "indexed");
 
-        assertRefusedAndNamed("the checkpoint database is damaged", "Invalid checksum");
+        assertCorruptionReported("the checkpoint database is damaged", "Invalid checksum");
     }
 
     @ParameterizedTest
@@ -182,21 +182,21 @@ class DamagedDataDirectoryTest {
             }
         }
 
-        assertRefusedAndNamed("the checkpoint database is damaged");
+        assertCorruptionReported("the checkpoint database is damaged");
     }
 
     @Test
     void missingTableFileIsReported() throws IOException {
         Files.delete(filesWith(TOPIC).get(0));
 
-        assertRefusedAndNamed("the checkpoint database is damaged");
+        assertCorruptionReported("the checkpoint database is damaged");
     }
 
     @Test
     void missingServicePropertiesAreReported() throws IOException {
         Files.delete(root.resolve("checkpoint/derby/service.properties"));
 
-        assertRefusedAndNamed("the checkpoint database is damaged");
+        assertCorruptionReported("the checkpoint database is damaged");
     }
 
     @ParameterizedTest
@@ -210,7 +210,7 @@ class DamagedDataDirectoryTest {
             Files.move(root.resolve(part), root.resolve(part + ".aside"));
         }
 
-        assertRefusedAndNamed(finding, "nothing was deleted");
+        assertCorruptionReported(finding, "nothing was deleted");
 
         for (String part : parts.split(" ")) {
             Files.move(root.resolve(part + ".aside"), root.resolve(part));

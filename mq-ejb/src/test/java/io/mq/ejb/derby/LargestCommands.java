@@ -263,7 +263,7 @@ final class LargestCommands {
                 .toList();
         Lease lease = new Lease(
                 Long.MIN_VALUE, Long.MIN_VALUE, name(), Duration.ofHours(12).toMillis());
-        List<MessageSettlement> verdicts = LongStream.range(1, MESSAGES)
+        List<MessageSettlement> settlements = LongStream.range(1, MESSAGES)
                 .mapToObj(offset -> new MessageSettlement(
                         offset,
                         lease.id(),
@@ -280,7 +280,7 @@ final class LargestCommands {
                         RETRIES,
                         new Admission(0, MESSAGES, arrivals),
                         List.of(new LeaseDemand(lease, MESSAGES, Integer.MAX_VALUE, 0, true, true))),
-                new SettleCommand(queue, MILLIS, RETRIES, verdicts),
+                new SettleCommand(queue, MILLIS, RETRIES, settlements),
                 new CopyMessagesCommand(
                         queue,
                         CopyMessagesCommand.Purpose.KEEP,

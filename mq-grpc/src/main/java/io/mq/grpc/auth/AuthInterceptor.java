@@ -48,18 +48,18 @@ public final class AuthInterceptor implements ServerInterceptor {
     private static final Context.Key<Session> SESSION = Context.key("session");
 
     private final Sessions sessions;
-    private final MethodPermissions needs;
+    private final MethodPermissions permissions;
     private final EventLoops loops;
-    private final DelayedRejections refusals = new DelayedRejections();
+    private final DelayedRejections rejections = new DelayedRejections();
 
-    public AuthInterceptor(Sessions sessions, MethodPermissions needs, EventLoops loops) {
+    public AuthInterceptor(Sessions sessions, MethodPermissions permissions, EventLoops loops) {
         this.sessions = sessions;
-        this.needs = needs;
+        this.permissions = permissions;
         this.loops = loops;
     }
 
     /** Returns the session of the current call. */
-    public Session ofCurrentCall() {
+    public Session currentSession() {
         Session session = SESSION.get();
         return session == null ? sessions.unauthenticated() : session;
     }
@@ -72,7 +72,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        if (!sessions.isOn() || needs.allowsAnonymous(method)) {
+        if (!sessions.isOn() || permissions.allowsAnonymous(method)) {
             return next.startCall(call, headers);
         }
         Credentials credentials = credentials(call.getAttributes(), headers);
@@ -85,8 +85,8 @@ public final class AuthInterceptor implements ServerInterceptor {
                         authenticated.handle((none, failure) -> failure).join());
             }
             Session session = authenticated.join();
-            needs.authorize(method, session);
-            ClientConnections.watchOf(call).ifPresent(ConnectionLoginThrottle::served);
+            permissions.authorize(method, session);
+            ClientConnections.loginThrottleOf(call).ifPresent(ConnectionLoginThrottle::loginSucceeded);
             sessions.admit(ClientConnections.of(call), credentials, session);
             return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
         };
@@ -101,10 +101,10 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
-        ClientConnections.watchOf(call)
-                .filter(watch -> !sessions.proxies().contains(peer(call.getAttributes())))
-                .ifPresent(watch -> credentials.authorization().ifPresent(watch::refused));
-        refusals.refuse(reason, loops.near(), () -> StatusMapping.close(call, reason));
+        ClientConnections.loginThrottleOf(call)
+                .filter(throttle -> !sessions.proxies().contains(peer(call.getAttributes())))
+                .ifPresent(throttle -> credentials.authorization().ifPresent(throttle::loginFailed));
+        rejections.refuse(reason, loops.currentOrNext(), () -> StatusMapping.close(call, reason));
         return new Listener<>() {};
     }
 
@@ -176,10 +176,10 @@ public final class AuthInterceptor implements ServerInterceptor {
         /** Null until the handler has started. */
         private Listener<Q> handler;
 
-        private boolean isOver;
+        private boolean hasEnded;
 
         void begin(Supplier<Listener<Q>> start) {
-            if (isOver) {
+            if (hasEnded) {
                 return;
             }
             Listener<Q> started = start.get();
@@ -189,39 +189,39 @@ public final class AuthInterceptor implements ServerInterceptor {
             handler = started;
         }
 
-        private void tell(Consumer<Listener<Q>> event) {
+        private void dispatch(Consumer<Listener<Q>> event) {
             if (handler != null) {
                 event.accept(handler);
-            } else if (!isOver) {
+            } else if (!hasEnded) {
                 events.add(event);
             }
         }
 
         @Override
         public void onMessage(Q message) {
-            tell(listener -> listener.onMessage(message));
+            dispatch(listener -> listener.onMessage(message));
         }
 
         @Override
         public void onHalfClose() {
-            tell(Listener::onHalfClose);
+            dispatch(Listener::onHalfClose);
         }
 
         @Override
         public void onCancel() {
-            tell(Listener::onCancel);
-            isOver = true;
+            dispatch(Listener::onCancel);
+            hasEnded = true;
         }
 
         @Override
         public void onComplete() {
-            tell(Listener::onComplete);
-            isOver = true;
+            dispatch(Listener::onComplete);
+            hasEnded = true;
         }
 
         @Override
         public void onReady() {
-            tell(Listener::onReady);
+            dispatch(Listener::onReady);
         }
     }
 }

@@ -12,7 +12,7 @@ public final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
 
-    private static final Attributes.Key<Optional<ConnectionLoginThrottle>> WATCH =
+    private static final Attributes.Key<Optional<ConnectionLoginThrottle>> LOGIN_THROTTLE =
             Attributes.Key.create("mq-guess-watch");
 
     private final OutboundFlowInterceptor outboundFlows;
@@ -22,8 +22,8 @@ public final class ClientConnections extends ServerTransportFilter {
     }
 
     /** Returns the connection's login throttle, or empty if the connection closed before it became ready. */
-    static Optional<ConnectionLoginThrottle> watchOf(ServerCall<?, ?> call) {
-        return call.getAttributes().get(WATCH);
+    static Optional<ConnectionLoginThrottle> loginThrottleOf(ServerCall<?, ?> call) {
+        return call.getAttributes().get(LOGIN_THROTTLE);
     }
 
     static ClientConnection of(ServerCall<?, ?> call) {
@@ -34,7 +34,7 @@ public final class ClientConnections extends ServerTransportFilter {
     public Attributes transportReady(Attributes attributes) {
         return attributes.toBuilder()
                 .set(KEY, new ClientConnection())
-                .set(WATCH, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
+                .set(LOGIN_THROTTLE, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
                 .build();
     }
 

@@ -27,7 +27,7 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
     public static final int FAILED_LOGINS_MAX = 20;
 
     /** How long a throttled connection stays open. Matches the longest backoff of the per-address login throttle. */
-    static final Duration SILENCE = Duration.ofSeconds(30);
+    static final Duration CLOSE_DELAY = Duration.ofSeconds(30);
 
     private final Channel socket;
 
@@ -38,7 +38,7 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
      * Whether any call on this connection was accepted. Such a connection is never throttled. It may come from a proxy,
      * and throttling one attacker would then block all of the proxy's legitimate users.
      */
-    private boolean hasServed;
+    private boolean hasSuccessfulLogin;
 
     /** The scheduled close. Null unless the connection is being throttled. */
     private Future<?> closing;
@@ -47,8 +47,8 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
         this.socket = socket;
     }
 
-    void refused(String authorization) {
-        if (hasServed || closing != null || !socket.isActive()) {
+    void loginFailed(String authorization) {
+        if (hasSuccessfulLogin || closing != null || !socket.isActive()) {
             return;
         }
         failedLogins.add(authorization.hashCode());
@@ -61,7 +61,7 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
                             () -> {
                                 var unused = first.close();
                             },
-                            SILENCE.toNanos(),
+                            CLOSE_DELAY.toNanos(),
                             TimeUnit.NANOSECONDS);
             socket.closeFuture().addListener(closed -> timer.cancel(false));
             closing = timer;
@@ -72,8 +72,8 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
      * Records an accepted call. Also lifts the throttle, which other calls may have triggered while this call's
      * password was being checked.
      */
-    void served() {
-        hasServed = true;
+    void loginSucceeded() {
+        hasSuccessfulLogin = true;
         if (closing != null && closing.cancel(false)) {
             closing = null;
             socket.pipeline().remove(this);

@@ -19,14 +19,14 @@ final class DelayedRejections {
     /**
      * The longest delay. Short enough that the error arrives within a typical deadline and does not hold up a shutdown.
      */
-    static final Duration HOLD_MAX = Duration.ofSeconds(3);
+    static final Duration DELAY_MAX = Duration.ofSeconds(3);
 
     /**
      * The maximum number of delayed calls, since each holds a few kilobytes. Further calls are rejected immediately.
      */
-    static final int HELD_MAX = 4_000;
+    static final int DELAYED_CALLS_MAX = 4_000;
 
-    private final Semaphore capacity = new Semaphore(HELD_MAX);
+    private final Semaphore capacity = new Semaphore(DELAYED_CALLS_MAX);
 
     /**
      * Rejects a call that failed authentication. If the error has a retry-after time, the rejection is delayed. The
@@ -44,6 +44,6 @@ final class DelayedRejections {
             capacity.release();
             endCall.run();
         };
-        var unused = loop.schedule(end, Math.min(wait.get().toNanos(), HOLD_MAX.toNanos()), TimeUnit.NANOSECONDS);
+        var unused = loop.schedule(end, Math.min(wait.get().toNanos(), DELAY_MAX.toNanos()), TimeUnit.NANOSECONDS);
     }
 }

@@ -18,11 +18,11 @@ public final class MethodPermissions {
 
     private enum Requirement {
         /** Requires no authentication. Intended for health probes. */
-        NOTHING,
-        A_USER,
-        SIGHT_OF_CLUSTER,
+        NONE,
+        AUTHENTICATED,
+        DESCRIBE_CLUSTER,
         /** Requires an authenticated user. The handler's {@link Session} then authorizes each operation. */
-        ASKED_IN_CALL
+        PER_OPERATION
     }
 
     private final Map<String, Requirement> byMethod = new HashMap<>();
@@ -31,15 +31,15 @@ public final class MethodPermissions {
     private final Map<String, Requirement> byService = new HashMap<>();
 
     public MethodPermissions(boolean isReflectionOpen) {
-        Requirement reflection = isReflectionOpen ? Requirement.NOTHING : Requirement.A_USER;
-        byService.put("grpc.health.v1.Health", Requirement.NOTHING);
+        Requirement reflection = isReflectionOpen ? Requirement.NONE : Requirement.AUTHENTICATED;
+        byService.put("grpc.health.v1.Health", Requirement.NONE);
         byService.put("grpc.reflection.v1.ServerReflection", reflection);
         byService.put("grpc.reflection.v1alpha.ServerReflection", reflection);
-        byService.put("grpc.channelz.v1.Channelz", Requirement.SIGHT_OF_CLUSTER);
-        put(AdminServiceGrpc.SERVICE_NAME, Requirement.A_USER, "Ping", "PingStream", "WatchLeader", "DescribeCaller");
+        byService.put("grpc.channelz.v1.Channelz", Requirement.DESCRIBE_CLUSTER);
+        put(AdminServiceGrpc.SERVICE_NAME, Requirement.AUTHENTICATED, "Ping", "PingStream", "WatchLeader", "DescribeCaller");
         put(
                 AdminServiceGrpc.SERVICE_NAME,
-                Requirement.ASKED_IN_CALL,
+                Requirement.PER_OPERATION,
                 "DescribeCluster",
                 "DrainNode",
                 "ResumeNode",
@@ -64,7 +64,7 @@ public final class MethodPermissions {
                 "ListAuditEvents");
         put(
                 MessageQueueServiceGrpc.SERVICE_NAME,
-                Requirement.ASKED_IN_CALL,
+                Requirement.PER_OPERATION,
                 "CreateTopic",
                 "Publish",
                 "PublishBatch",
@@ -96,9 +96,9 @@ public final class MethodPermissions {
                 "CancelScheduled");
     }
 
-    private void put(String service, Requirement need, String... methods) {
+    private void put(String service, Requirement required, String... methods) {
         Arrays.stream(methods)
-                .forEach(method -> byMethod.put(MethodDescriptor.generateFullMethodName(service, method), need));
+                .forEach(method -> byMethod.put(MethodDescriptor.generateFullMethodName(service, method), required));
     }
 
     /** @throws IllegalStateException if a method of these services has no requirement defined */
@@ -110,26 +110,26 @@ public final class MethodPermissions {
     }
 
     private Requirement requirement(String method) {
-        Requirement need = byMethod.get(method);
-        if (need == null) {
-            need = byService.get(MethodDescriptor.extractFullServiceName(method));
+        Requirement required = byMethod.get(method);
+        if (required == null) {
+            required = byService.get(MethodDescriptor.extractFullServiceName(method));
         }
-        if (need == null) {
+        if (required == null) {
             throw new IllegalStateException("no authorization requirement is defined for " + method);
         }
-        return need;
+        return required;
     }
 
     boolean allowsAnonymous(String method) {
-        return requirement(method) == Requirement.NOTHING;
+        return requirement(method) == Requirement.NONE;
     }
 
     /** @throws io.mq.core.error.BrokerException if the caller is not allowed to start the call */
     void authorize(String method, Session session) {
         switch (requirement(method)) {
-            case A_USER, ASKED_IN_CALL -> session.requireUser();
-            case SIGHT_OF_CLUSTER -> session.requireClusterVisible();
-            case NOTHING -> {}
+            case AUTHENTICATED, PER_OPERATION -> session.requireUser();
+            case DESCRIBE_CLUSTER -> session.requireClusterVisible();
+            case NONE -> {}
         }
     }
 }

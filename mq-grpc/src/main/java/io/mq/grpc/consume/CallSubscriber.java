@@ -18,21 +18,21 @@ public final class CallSubscriber implements MessageSubscriber {
     private final ServerCallStreamObserver<Message> call;
     private final Optional<Executor> socket;
     private final OutboundFlow outbound;
-    private final LargeMessageTracker large;
-    private final ConsumerThrottle pace;
+    private final LargeMessageTracker largeMessages;
+    private final ConsumerThrottle throttle;
 
     /** @param socket the event loop of the call's connection */
     public CallSubscriber(
             ServerCallStreamObserver<Message> call,
             Optional<Executor> socket,
             OutboundFlow outbound,
-            LargeMessageTracker large,
-            ConsumerThrottle pace) {
+            LargeMessageTracker largeMessages,
+            ConsumerThrottle throttle) {
         this.call = call;
         this.socket = socket;
         this.outbound = outbound;
-        this.large = large;
-        this.pace = pace;
+        this.largeMessages = largeMessages;
+        this.throttle = throttle;
     }
 
     @Override
@@ -42,11 +42,11 @@ public final class CallSubscriber implements MessageSubscriber {
 
     @Override
     public boolean isReady() {
-        return outbound.isFree() && !pace.isPausing() && call.isReady();
+        return outbound.isFree() && !throttle.isPausing() && call.isReady();
     }
 
     @Override
-    public boolean isHeldUp() {
+    public boolean isWaitingForMemory() {
         return outbound.isWaiting();
     }
 
@@ -58,9 +58,9 @@ public final class CallSubscriber implements MessageSubscriber {
     @Override
     public void deliver(Delivery delivery) {
         Message message = RecordMessages.toProto(delivery);
-        large.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
+        largeMessages.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
         outbound.send(() -> call.onNext(message));
-        pace.sent(1, delivery.record().remaining());
+        throttle.sent(1, delivery.record().remaining());
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class ConsumeCall implements StreamObserver<ConsumeRequest> {
 
     @Override
     public void onNext(ConsumeRequest request) {
-        if (request.getInit().getAckMode() == AckMode.QUEUE && log.tryStandDown()) {
+        if (request.getInit().getAckMode() == AckMode.QUEUE && log.tryHandOver()) {
             mode = queue.get();
         }
         mode.onNext(request);

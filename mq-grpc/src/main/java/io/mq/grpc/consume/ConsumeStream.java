@@ -47,7 +47,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
      * The stream stops reading requests when this many responses are outstanding. A response is outstanding while it is
      * being prepared or is still in the send buffer.
      */
-    private static final int ANSWERS_MAX = 1000;
+    private static final int PENDING_RESPONSES_MAX = 1000;
 
     private final Session session;
     private final GroupCoordinators coordinators;
@@ -58,8 +58,8 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     private final Optional<Executor> socket;
     private final Executor loop;
     private final FrameSize frameSize;
-    private final LargeMessageTracker large = new LargeMessageTracker();
-    private final ConsumerThrottle pace;
+    private final LargeMessageTracker largeMessages = new LargeMessageTracker();
+    private final ConsumerThrottle throttle;
 
     /** The subscriptions by topic. This field and the following ones are guarded by {@code this}. */
     private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
@@ -75,7 +75,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
     /** The number of outstanding responses, which are being prepared or may still be in the send buffer. */
-    private int answersDue;
+    private int pendingResponses;
 
     private boolean isReading;
 
@@ -100,7 +100,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         this.socket = socket;
         this.loop = socket.orElse(Runnable::run);
         this.frameSize = new FrameSize(outbound::isMemoryShort);
-        this.pace = new ConsumerThrottle(this.session, config.scheduler(), this::resume);
+        this.throttle = new ConsumerThrottle(this.session, config.scheduler(), this::resume);
     }
 
     /** Starts reading requests. Must be called once, before the call's first message. */
@@ -110,12 +110,12 @@ public final class ConsumeStream implements ConsumeCall.Mode {
 
         call.setOnCloseHandler(outbound::end);
         outbound.onAdmitted(() -> loop.execute(this::resume));
-        readOn();
+        requestNext();
     }
 
     /** Requests the next inbound message, unless one is already requested or too many responses are outstanding. */
-    private void readOn() {
-        if (!isReading && !hasEnded && answersDue < ANSWERS_MAX) {
+    private void requestNext() {
+        if (!isReading && !hasEnded && pendingResponses < PENDING_RESPONSES_MAX) {
             isReading = true;
             call.request(1);
         }
@@ -125,7 +125,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
      * Gives up the call so that the handler for queue mode can take it over. Returns false if this stream has already
      * started or ended.
      */
-    synchronized boolean tryStandDown() {
+    synchronized boolean tryHandOver() {
         if (source != null || hasEnded) {
             return false;
         }
@@ -137,9 +137,9 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     public synchronized void drained() {
         outbound.ready();
         frameSize.drained();
-        large.drained();
-        answersDue = 0;
-        readOn();
+        largeMessages.drained();
+        pendingResponses = 0;
+        requestNext();
         resume();
     }
 
@@ -155,7 +155,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         }
         try {
             handle(request);
-            readOn();
+            requestNext();
         } catch (RuntimeException e) {
             fail(e);
         }
@@ -166,7 +166,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
             throw invalid("init", "must be the first request of a stream");
         }
         switch (request.getRequestCase()) {
-            case INIT -> subscribe(ConsumeMessages.named(request.getInit(), session));
+            case INIT -> subscribe(ConsumeMessages.withConsumerId(request.getInit(), session));
             case CREDIT -> {
                 credit.add(request.getCredit());
                 resume();
@@ -202,7 +202,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         if (!(source instanceof ShardMessageSource shard)) {
             throw invalid("read", "is valid only on a per-shard stream, but this stream was opened without init.shard");
         }
-        answersDue++;
+        pendingResponses++;
         shard.read(from);
     }
 
@@ -216,7 +216,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     }
 
     private void commit(ConsumeCommit commit) {
-        answersDue++;
+        pendingResponses++;
         CompletableFuture<Committed> committed;
         try {
             if (group.isEmpty()) {
@@ -233,35 +233,35 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var unused = committed.whenCompleteAsync((response, failure) -> answer(commit, response, failure), loop);
+        var unused = committed.whenCompleteAsync((response, failure) -> sendCommitResult(commit, response, failure), loop);
     }
 
-    private synchronized void answer(ConsumeCommit commit, Committed committed, Throwable failure) {
+    private synchronized void sendCommitResult(ConsumeCommit commit, Committed committed, Throwable failure) {
         if (hasEnded) {
             return;
         }
         call.onNext(ConsumeMessages.committed(commit, committed, failure));
-        answered();
+        responseSent();
     }
 
-    private synchronized void answered() {
+    private synchronized void responseSent() {
         if (call.isReady()) {
-            answersDue = Math.max(0, answersDue - 1);
+            pendingResponses = Math.max(0, pendingResponses - 1);
         }
-        readOn();
+        requestNext();
     }
 
     private void release(Release release) {
         if (source instanceof ShardMessageSource shard) {
-            answersDue++;
-            shard.release(release, this::answered);
+            pendingResponses++;
+            shard.release(release, this::responseSent);
             return;
         }
         owned.release(new OwnedKey(release.getTopic(), release.getPartition()), release.getGeneration())
                 .run();
     }
 
-    private synchronized void releaseLate(OwnedKey key, long generation) {
+    private synchronized void releaseOnTimeout(OwnedKey key, long generation) {
         if (!hasEnded) {
             owned.release(key, generation).run();
         }
@@ -273,12 +273,12 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public boolean isReady() {
             synchronized (ConsumeStream.this) {
-                return !hasEnded && credit.isLeft() && outbound.isFree() && !pace.isPausing() && call.isReady();
+                return !hasEnded && credit.isAvailable() && outbound.isFree() && !throttle.isPausing() && call.isReady();
             }
         }
 
         @Override
-        public boolean isHeldUp() {
+        public boolean isWaitingForMemory() {
             return outbound.isWaiting();
         }
 
@@ -303,7 +303,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public PartitionSlice.Taken take(PartitionSlice offered) {
             synchronized (ConsumeStream.this) {
-                if (hasEnded || !credit.isLeft() || !outbound.isFree() || pace.isPausing()) {
+                if (hasEnded || !credit.isAvailable() || !outbound.isFree() || throttle.isPausing()) {
                     return offered.nothing();
                 }
                 PartitionSlice slice = offered.upTo(credit.messages());
@@ -314,10 +314,10 @@ public final class ConsumeStream implements ConsumeCall.Mode {
                 PartitionSlice.Taken taken = slice.whole();
                 credit.take(slice.records(), taken.bytes());
                 owned.sent(OwnedKey.of(slice.topic(), slice.partition()), taken.nextOffset());
-                large.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
+                largeMessages.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
                 outbound.send(() -> call.onNext(ConsumeMessages.batches(slice)));
                 frameSize.sent(bytes, call.isReady());
-                pace.sent(slice.records(), bytes);
+                throttle.sent(slice.records(), bytes);
                 return taken;
             }
         }
@@ -333,7 +333,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
                     call.onNext(RawResponse.of(ConsumeMessages.assigned(assignment, List.of())));
                 }
                 if (source instanceof ShardMessageSource) {
-                    answered();
+                    responseSent();
                 }
             }
         }
@@ -347,7 +347,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
                     onReleased.run();
                     return;
                 }
-                owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> releaseLate(key, generation)));
+                owned.revoked(key, onReleased, config.afterReleaseTimeout(() -> releaseOnTimeout(key, generation)));
                 call.onNext(RawResponse.of(ConsumeMessages.revoked(topic, partition, generation)));
             }
         }
@@ -377,7 +377,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         outbound.end();
         if (!hasEnded) {
             if (!outbound.isReset()) {
-                large.cancelled().ifPresent(last -> source.leftAfter(last));
+                largeMessages.cancelled().ifPresent(last -> source.cancelledAfter(last));
             }
             ended();
         }

@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 final class CoordinatorLink {
 
     /** The timeout of the first join. Matches the time that other calls wait for a leader to be elected. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration FIRST_JOIN_TIMEOUT = Duration.ofSeconds(2);
 
     /** The timeout of a rejoin, long enough for several elections. After that, the client should try another node. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long RETRY_MILLIS_MIN = 50;
 
@@ -62,7 +62,7 @@ final class CoordinatorLink {
     /** The current Join call. Null between attempts. */
     private Call call;
 
-    private long patienceEndNanos = System.nanoTime() + FIRST_PATIENCE.toNanos();
+    private long deadlineNanos = System.nanoTime() + FIRST_JOIN_TIMEOUT.toNanos();
     private long retryMillis = RETRY_MILLIS_MIN;
     private boolean hasJoined;
     private boolean isClosed;
@@ -134,28 +134,28 @@ final class CoordinatorLink {
     /** Reconnects if the coordinator has moved. May be called from any thread. */
     void leadershipChanged(Leadership changed) {
         if (changed == leadership) {
-            loop.execute(this::follow);
+            loop.execute(this::reconnectIfMoved);
         }
     }
 
-    private void follow() {
+    private void reconnectIfMoved() {
         Optional<NodeAddresses> other = leadership.otherLeader();
         boolean isKnown = other.isPresent() || leadership.isLeading();
         if (isKnown && (call == null || !call.node.equals(other))) {
-            hangUp();
+            closeCall();
             join();
         }
     }
 
     private void lost(Throwable failure) {
-        hangUp();
+        closeCall();
         StatusMapping.fromStatus(failure)
                 .filter(refusal -> refusal.reason().kind() != Kind.UNAVAILABLE)
                 .ifPresentOrElse(this::fail, () -> retry(failure.getMessage()));
     }
 
     private void retry(String why) {
-        if (System.nanoTime() - patienceEndNanos > 0) {
+        if (System.nanoTime() - deadlineNanos > 0) {
             fail(BrokerException.notLeading(
                     "the group coordinator of this consumer is unreachable (%s); retry the call".formatted(why)));
             return;
@@ -169,12 +169,12 @@ final class CoordinatorLink {
         member.refused(reason);
     }
 
-    private void hangUp() {
+    private void closeCall() {
         if (call == null) {
             return;
         }
-        if (call.isTaken) {
-            patienceEndNanos = System.nanoTime() + TIMEOUT.toNanos();
+        if (call.isAccepted) {
+            deadlineNanos = System.nanoTime() + REJOIN_TIMEOUT.toNanos();
             retryMillis = RETRY_MILLIS_MIN;
         }
         call.requests.onCompleted();
@@ -185,7 +185,7 @@ final class CoordinatorLink {
     void close() {
         isClosed = true;
         coordinators.remove(this);
-        hangUp();
+        closeCall();
     }
 
     /** One Join call to one coordinator. Its callbacks may run on any thread. */
@@ -195,7 +195,7 @@ final class CoordinatorLink {
         private final Optional<NodeAddresses> node;
 
         private StreamObserver<ConsumeRequest> requests;
-        private boolean isTaken;
+        private boolean isAccepted;
 
         Call(Optional<NodeAddresses> node) {
             this.node = node;
@@ -203,8 +203,8 @@ final class CoordinatorLink {
 
         @Override
         public void onNext(ConsumeResponse response) {
-            whilePresent(() -> {
-                isTaken = true;
+            runIfCurrent(() -> {
+                isAccepted = true;
                 hasJoined = true;
                 member.received(response);
             });
@@ -212,7 +212,7 @@ final class CoordinatorLink {
 
         @Override
         public void onError(Throwable failure) {
-            whilePresent(() -> lost(failure));
+            runIfCurrent(() -> lost(failure));
         }
 
         @Override
@@ -220,7 +220,7 @@ final class CoordinatorLink {
             // Nothing to do. The coordinator completes a call normally only after this node has half-closed it.
         }
 
-        private void whilePresent(Runnable task) {
+        private void runIfCurrent(Runnable task) {
             loop.execute(() -> {
                 if (call == this) {
                     task.run();

@@ -32,7 +32,7 @@ record CoordinatorMessageSource(Session session, String group, String client) im
     }
 
     @Override
-    public void leftAfter(LargeMessage message) {
+    public void cancelledAfter(LargeMessage message) {
         LargeMessageTracker.report(message, session.stuckReaders(), group, client);
     }
 }

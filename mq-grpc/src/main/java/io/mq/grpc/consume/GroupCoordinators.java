@@ -73,7 +73,7 @@ public final class GroupCoordinators implements Closeable {
                     new TopicFetchSessions(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
         }
         return broker.router().servesFetchSessions()
-                ? new ProxyMember(this, session, init, client, loops.near())
+                ? new ProxyMember(this, session, init, client, loops.currentOrNext())
                 : new CoordinatorMessageSource(session, init.getConsumerGroup(), client);
     }
 
@@ -91,7 +91,7 @@ public final class GroupCoordinators implements Closeable {
 
     /** Creates the handler for a Join call that this node serves as the coordinator. */
     public JoinStream serve(Session session, String client, StreamObserver<ConsumeResponse> responses) {
-        return new JoinStream(session, responses, config, client, broker::caughtUp, loops.near());
+        return new JoinStream(session, responses, config, client, broker::caughtUp, loops.currentOrNext());
     }
 
     /**
@@ -105,7 +105,7 @@ public final class GroupCoordinators implements Closeable {
             return serve(session, client, responses);
         }
         Metadata headers = new Metadata();
-        forwarding.sign(headers, session, Optional.of(client));
+        forwarding.addForwardingHeaders(headers, session, Optional.of(client));
         Connection connection = borrow(node.get());
         return MessageQueueServiceGrpc.newStub(connection.channel)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
@@ -117,13 +117,13 @@ public final class GroupCoordinators implements Closeable {
 
                     @Override
                     public void onError(Throwable failure) {
-                        giveBack(connection);
+                        release(connection);
                         responses.onError(failure);
                     }
 
                     @Override
                     public void onCompleted() {
-                        giveBack(connection);
+                        release(connection);
                         responses.onCompleted();
                     }
                 });
@@ -133,14 +133,14 @@ public final class GroupCoordinators implements Closeable {
         Connection connection = connections.stream()
                 .filter(open -> open.node.equals(node) && open.calls < callsPerConnectionMax)
                 .findFirst()
-                .orElseGet(() -> new Connection(node, forwarding.connect(node, loops.near())));
+                .orElseGet(() -> new Connection(node, forwarding.connect(node, loops.currentOrNext())));
         if (connection.calls++ == 0) {
             connections.add(connection);
         }
         return connection;
     }
 
-    private synchronized void giveBack(Connection connection) {
+    private synchronized void release(Connection connection) {
         if (--connection.calls == 0) {
             connections.remove(connection);
             connection.channel.shutdown();

@@ -111,7 +111,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
             case INIT -> begin(request.getInit());
             case RELEASE -> release(request.getRelease());
             case PROGRESS -> progressed(request.getProgress());
-            case LARGE_MESSAGE -> leftAfter(request.getLargeMessage());
+            case LARGE_MESSAGE -> reportLargeMessage(request.getLargeMessage());
             case CREDIT, COMMIT, SETTLE, READ, REQUEST_NOT_SET ->
                 throw Bounds.invalid(
                         "request",
@@ -119,8 +119,8 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
         }
     }
 
-    private void begin(ConsumeInit asked) {
-        init = ConsumeMessages.named(asked, session);
+    private void begin(ConsumeInit requested) {
+        init = ConsumeMessages.withConsumerId(requested, session);
         List<SubscribeRequest> requests = ConsumeMessages.requests(init, client);
         if (init.hasRejoin() || requests.get(0).start().equals(StartPosition.EARLIEST)) {
             join(requests);
@@ -157,8 +157,8 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     }
 
     private void sendHeartbeat() {
-        boolean isDeaf = call instanceof ServerCallStreamObserver<?> socket && !socket.isReady();
-        if (!isDeaf) {
+        boolean isSendBufferFull = call instanceof ServerCallStreamObserver<?> socket && !socket.isReady();
+        if (!isSendBufferFull) {
             call.onNext(ConsumeResponse.newBuilder()
                     .setHeartbeat(Heartbeat.getDefaultInstance())
                     .build());
@@ -172,7 +172,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
         }
     }
 
-    private void leftAfter(LargeMessage message) {
+    private void reportLargeMessage(LargeMessage message) {
         if (assignments.containsKey(new OwnedKey(message.getTopic(), message.getPartition()))) {
             LargeMessageTracker.report(message, session.stuckReaders(), init.getConsumerGroup(), client);
         }
@@ -232,14 +232,14 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
         finish(call::onCompleted);
     }
 
-    private synchronized void finish(Runnable lastWord) {
+    private synchronized void finish(Runnable closeCall) {
         if (!hasEnded) {
             hasEnded = true;
             subscriptions.forEach(Subscription::cancel);
             owned.end();
             heartbeats.cancel(false);
             session.close();
-            lastWord.run();
+            closeCall.run();
         }
     }
 }

@@ -22,7 +22,7 @@ public final class LargeMessageTracker {
      * If a call stays open for this long after a large message was fully sent, the client is assumed to have accepted
      * the message.
      */
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration ACCEPTED_AFTER = Duration.ofSeconds(5);
 
     private static final String ADVICE =
             "usually because the message exceeds the client's receive limit, which is 4 MiB by default; set"
@@ -38,9 +38,9 @@ public final class LargeMessageTracker {
     /**
      * Whether {@link #suspect} has been fully written to the socket. {@code takenNanos} holds the time of that write.
      */
-    private boolean isTaken;
+    private boolean isWritten;
 
-    private long takenNanos;
+    private long writtenNanos;
 
     private record Sent(String topic, int partition, long offset, int bytes) {}
 
@@ -51,11 +51,11 @@ public final class LargeMessageTracker {
      */
     void sent(String topic, int partition, long offset, int bytes) {
         if (bytes > DEFAULT_BYTES_MAX) {
-            note(new Sent(topic, partition, offset, bytes));
+            track(new Sent(topic, partition, offset, bytes));
         }
     }
 
-    private synchronized void note(Sent large) {
+    private synchronized void track(Sent large) {
         if (suspect == null) {
             suspect = large;
         } else {
@@ -71,11 +71,11 @@ public final class LargeMessageTracker {
         if (next != null) {
             suspect = next;
             next = null;
-            isTaken = false;
+            isWritten = false;
         }
-        if (suspect != null && !isTaken) {
-            isTaken = true;
-            takenNanos = System.nanoTime();
+        if (suspect != null && !isWritten) {
+            isWritten = true;
+            writtenNanos = System.nanoTime();
         }
     }
 
@@ -87,7 +87,7 @@ public final class LargeMessageTracker {
                         .setPartition(sent.partition)
                         .setOffset(sent.offset)
                         .setBytes(sent.bytes)
-                        .setTaken(isTaken && System.nanoTime() - takenNanos >= SOON.toNanos())
+                        .setTaken(isWritten && System.nanoTime() - writtenNanos >= ACCEPTED_AFTER.toNanos())
                         .build());
     }
 
@@ -105,9 +105,9 @@ public final class LargeMessageTracker {
                 last.getTopic(),
                 last.getPartition());
         if (last.getTaken()) {
-            stuck.passed(reader);
+            stuck.recordProgress(reader);
         } else {
-            stuck.ended(reader, last.getOffset(), last.getBytes(), ADVICE);
+            stuck.recordDisconnect(reader, last.getOffset(), last.getBytes(), ADVICE);
         }
     }
 }

@@ -33,5 +33,5 @@ public interface MessageSource {
     CompletableFuture<Committed> commit(ConsumeCommit commit);
 
     /** Reports that the client cancelled its call after it was sent this large message. */
-    void leftAfter(LargeMessage message);
+    void cancelledAfter(LargeMessage message);
 }

@@ -48,7 +48,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     private final AtomicBoolean isProgressDue = new AtomicBoolean();
 
     /** The partition to deliver if the consumer requested just one. Empty otherwise. */
-    private OptionalInt only = OptionalInt.empty();
+    private OptionalInt onlyPartition = OptionalInt.empty();
 
     private Runnable onReady = () -> {};
 
@@ -98,7 +98,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
 
     @Override
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
-        only = request.partition();
+        onlyPartition = request.partition();
         return fetchSessions.open(request, subscriber);
     }
 
@@ -126,12 +126,12 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     }
 
     @Override
-    public void leftAfter(LargeMessage message) {
+    public void cancelledAfter(LargeMessage message) {
         coordinator.send(ConsumeRequest.newBuilder().setLargeMessage(message).build());
     }
 
     private void leave() {
-        tellAllProgress();
+        reportAllProgress();
         coordinator.close();
     }
 
@@ -152,7 +152,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
             case HEARTBEAT ->
                 held.values().stream()
                         .filter(partition -> !partition.isConfirmed)
-                        .forEach(this::giveUp);
+                        .forEach(this::stopAndRelease);
             case BATCHES, COMMITTED, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
         }
     }
@@ -164,13 +164,13 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     }
 
     private void assigned(Assigned assigned) {
-        if (only.orElse(assigned.getPartition()) != assigned.getPartition()) {
+        if (onlyPartition.orElse(assigned.getPartition()) != assigned.getPartition()) {
             return;
         }
         OwnedKey key = new OwnedKey(assigned.getTopic(), assigned.getPartition());
         Held partition = held.get(key);
         if (partition != null && partition.generation != assigned.getGeneration()) {
-            giveUp(partition);
+            stopAndRelease(partition);
         }
         if (partition == null || partition.isRevoked) {
             partition = start(key, assigned);
@@ -200,11 +200,11 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     private void revoked(Revoked revoked) {
         Held partition = held.get(new OwnedKey(revoked.getTopic(), revoked.getPartition()));
         if (partition != null && partition.generation == revoked.getGeneration()) {
-            giveUp(partition);
+            stopAndRelease(partition);
         }
     }
 
-    private void giveUp(Held partition) {
+    private void stopAndRelease(Held partition) {
         if (!partition.isRevoked) {
             partition.isRevoked = true;
             fetchSessions
@@ -233,11 +233,11 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     private void sent(Held partition, long nextOffset) {
         partition.position = nextOffset;
         if (hasGroup && !isProgressDue.getAndSet(true)) {
-            var unused = loop.schedule(this::tellAllProgress, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = loop.schedule(this::reportAllProgress, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void tellAllProgress() {
+    private void reportAllProgress() {
         isProgressDue.set(false);
         held.values().forEach(this::reportProgress);
     }

@@ -29,7 +29,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
      * The stream stops reading requests when this many settlements are outstanding. A settlement is outstanding while
      * it is in progress or its response is still in the send buffer.
      */
-    private static final int UNANSWERED_MAX = 4000;
+    private static final int PENDING_SETTLEMENTS_MAX = 4000;
 
     private final ConsumeConfig config;
     private final String client;
@@ -70,7 +70,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         try {
             if (!hasEnded()) {
                 handle(request);
-                readOn();
+                requestNext();
             }
         } catch (RuntimeException e) {
             fail(e);
@@ -90,15 +90,15 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         }
     }
 
-    private void begin(ConsumeInit asked) {
+    private void begin(ConsumeInit requested) {
         ConsumeMessages.require(init == null, "init", "was sent twice; open another stream for another topic");
-        init = ConsumeMessages.named(asked, session);
+        init = ConsumeMessages.withConsumerId(requested, session);
         int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
         join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));
     }
 
-    private void readOn() {
-        if (!isReading && !hasEnded() && settling + unread < UNANSWERED_MAX) {
+    private void requestNext() {
+        if (!isReading && !hasEnded() && settling + unread < PENDING_SETTLEMENTS_MAX) {
             isReading = true;
             call.request(1);
         }
@@ -114,16 +114,16 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                             if (failure != null) {
                                 fail(failure);
                             } else if (!hasEnded()) {
-                                say(ConsumeResponse.newBuilder().setSettled(settled));
+                                sendResponse(ConsumeResponse.newBuilder().setSettled(settled));
                                 unread += call.isReady() ? 0 : weight;
-                                finishIfAnswered();
-                                readOn();
+                                completeIfSettled();
+                                requestNext();
                             }
                         },
                         loop);
     }
 
-    private void say(ConsumeResponse.Builder response) {
+    private void sendResponse(ConsumeResponse.Builder response) {
         call.onNext(RawResponse.of(response.build()));
     }
 
@@ -145,7 +145,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         if (init.getPrefetch() > 0) {
             return Long.MAX_VALUE;
         }
-        return credit.isLeft() ? credit.messages() : 0;
+        return credit.isAvailable() ? credit.messages() : 0;
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                     messages.stream()
                             .mapToLong(leased -> leased.message().record().sizeInBytes())
                             .sum());
-            say(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease())));
+            sendResponse(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease())));
         }
     }
 
@@ -164,7 +164,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     public void drained() {
         super.drained();
         unread = 0;
-        readOn();
+        requestNext();
     }
 
     @Override
@@ -176,10 +176,10 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     public void onCompleted() {
         isHalfClosed = true;
         resume();
-        finishIfAnswered();
+        completeIfSettled();
     }
 
-    private void finishIfAnswered() {
+    private void completeIfSettled() {
         if (isHalfClosed && settling == 0 && leave(LeaveReason.FINISHED)) {
             call.onCompleted();
         }

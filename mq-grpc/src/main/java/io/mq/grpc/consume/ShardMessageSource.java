@@ -18,32 +18,32 @@ import java.util.concurrent.CompletableFuture;
  * The message source for a per-shard stream, which is a Consume call that a consumer opens directly to a shard's
  * leader. The consumer itself requests the partitions to read.
  */
-record ShardMessageSource(TopicFetchSessions feeds, StuckReaders stuck, String group, String client)
+record ShardMessageSource(TopicFetchSessions fetchSessions, StuckReaders stuck, String group, String client)
         implements MessageSource {
 
     @Override
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
-        return feeds.open(request, subscriber);
+        return fetchSessions.open(request, subscriber);
     }
 
     void read(Position from) {
         ConsumeMessages.require(from.getOffset() >= 0, "read.offset", "must not be negative");
-        feeds.of(from.getTopic())
+        fetchSessions.of(from.getTopic())
                 .start(new FetchSession.PartitionFetch(
                         from.getPartition(), from.getGeneration(), from.getOffset(), List.of(), next -> {}));
     }
 
     void release(Release release, Runnable onReleased) {
-        feeds.of(release.getTopic()).stop(release.getPartition(), onReleased);
+        fetchSessions.of(release.getTopic()).stop(release.getPartition(), onReleased);
     }
 
     @Override
     public CompletableFuture<Committed> commit(ConsumeCommit commit) {
-        return feeds.commit(commit);
+        return fetchSessions.commit(commit);
     }
 
     @Override
-    public void leftAfter(LargeMessage message) {
+    public void cancelledAfter(LargeMessage message) {
         LargeMessageTracker.report(message, stuck, group, client);
     }
 }

@@ -28,13 +28,13 @@ abstract class WorkerCall<A> implements Worker {
     final ServerCallStreamObserver<A> call;
     final Executor loop;
     private final OutboundFlow outbound;
-    private final ConsumerThrottle pace;
+    private final ConsumerThrottle throttle;
 
     /** Null until the worker has joined the group. */
     private Membership membership;
 
     /** The reason why the worker left. Null while the call is open. */
-    private LeaveReason parting;
+    private LeaveReason leaveReason;
 
     /** The leased batch that is waiting for a memory reservation before it can be sent, or null. */
     private LeasedBatch waiting;
@@ -54,7 +54,7 @@ abstract class WorkerCall<A> implements Worker {
         this.outbound = outbound;
         this.loop = loop;
         this.session = authenticated.longLived(this::end);
-        this.pace = new ConsumerThrottle(session, timer, () -> loop.execute(this::resume));
+        this.throttle = new ConsumerThrottle(session, timer, () -> loop.execute(this::resume));
         outbound.onAdmitted(() -> loop.execute(this::open));
     }
 
@@ -72,13 +72,13 @@ abstract class WorkerCall<A> implements Worker {
         var unused = session.queues()
                 .join(request, prefetch, this)
                 .whenCompleteAsync(
-                        (taken, failure) -> {
+                        (newMembership, failure) -> {
                             if (failure != null) {
                                 fail(failure);
                             } else if (hasEnded()) {
-                                taken.leave(parting);
+                                newMembership.leave(leaveReason);
                             } else {
-                                membership = taken;
+                                membership = newMembership;
                                 joined();
                                 resume();
                             }
@@ -87,7 +87,7 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     final boolean hasEnded() {
-        return parting != null;
+        return leaveReason != null;
     }
 
     /**
@@ -102,7 +102,7 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     private void updateCapacity() {
-        boolean isOpen = membership != null && !hasEnded() && outbound.isFree() && !pace.isPausing() && call.isReady();
+        boolean isOpen = membership != null && !hasEnded() && outbound.isFree() && !throttle.isPausing() && call.isReady();
         capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
     }
 
@@ -144,15 +144,15 @@ abstract class WorkerCall<A> implements Worker {
                             } else if (hasEnded()) {
                                 leasedBatch.release();
                             } else {
-                                hand(messages, leasedBatch);
+                                deliver(messages, leasedBatch);
                             }
                         },
                         loop);
     }
 
-    private void hand(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+    private void deliver(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         outbound.send(() -> send(messages, leasedBatch));
-        pace.sent(messages.size(), leasedBatch.bytes());
+        throttle.sent(messages.size(), leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
         // before this batch, and lease too many messages.
         updateCapacity();
@@ -181,7 +181,7 @@ abstract class WorkerCall<A> implements Worker {
         if (hasEnded()) {
             return false;
         }
-        parting = how;
+        leaveReason = how;
         capacity = 0;
         open();
         if (membership != null) {

@@ -184,7 +184,7 @@ final class ClientStreams {
             Http2Stream stream = streams.stream(id);
             OutboundFlow outbound = stream == null ? null : stream.getProperty(outboundKey);
             if (outbound != null) {
-                outbound.moved();
+                outbound.recordProgress();
             }
             super.onWindowUpdateRead(context, id, bytes);
         }

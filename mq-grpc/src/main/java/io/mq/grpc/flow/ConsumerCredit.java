@@ -36,7 +36,7 @@ public final class ConsumerCredit {
         return BrokerException.of(Reason.INVALID_FIELD, "credit " + text, Map.of("field", "credit"));
     }
 
-    public boolean isLeft() {
+    public boolean isAvailable() {
         return messages > 0 && bytes > 0;
     }
 

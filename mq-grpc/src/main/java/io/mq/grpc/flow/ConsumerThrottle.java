@@ -32,11 +32,11 @@ public final class ConsumerThrottle {
         session.consumed(messages, bytes);
         long pause = session.consumePauseNanos();
         if (pause > 0 && isPausing.compareAndSet(false, true)) {
-            var unused = timer.schedule(this::goOn, pause, TimeUnit.NANOSECONDS);
+            var unused = timer.schedule(this::endPause, pause, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void goOn() {
+    private void endPause() {
         isPausing.set(false);
         resume.run();
     }

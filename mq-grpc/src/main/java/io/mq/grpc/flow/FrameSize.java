@@ -34,8 +34,8 @@ public final class FrameSize {
      * Records a sent response. The size limit grows if the response used at least half of the limit and the socket
      * accepted it at once.
      */
-    public void sent(int bytes, boolean isTaken) {
-        if (isTaken && bytes >= size / 2) {
+    public void sent(int bytes, boolean isWritten) {
+        if (isWritten && bytes >= size / 2) {
             drained();
         }
     }

@@ -99,7 +99,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     }
 
     /** Ends calls, largest first, until memory use is within the budget. */
-    private void makeRoom() {
+    private void evictUntilWithinBudget() {
         while (memory.used() > memory.limit()) {
             Optional<Tracer> largest = large.stream().max(Comparator.comparing(tracer -> tracer.pending));
             if (largest.isEmpty()) {
@@ -136,10 +136,10 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
             return context.withValue(TRACER, this);
         }
 
-        void watch(EndableCall<?, ?> endable, Executor itsLoop) {
+        void watch(EndableCall<?, ?> endable, Executor callLoop) {
             isSingleRequest = endable.getMethodDescriptor().getType().clientSendsOneMessage();
             call = endable;
-            loop = itsLoop;
+            loop = callLoop;
             stream = outboundFlows.streamOf(endable);
             stream.ifPresent(open -> open.reportDataTo(this));
         }
@@ -155,7 +155,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         public void received(int bytes) {
             add(bytes);
             if (memory.used() > memory.limit()) {
-                makeRoom();
+                evictUntilWithinBudget();
             }
         }
 

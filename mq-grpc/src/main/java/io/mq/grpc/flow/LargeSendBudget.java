@@ -51,10 +51,10 @@ public final class LargeSendBudget {
     private final Set<SendReservation> holders = new LinkedHashSet<>();
 
     /** The connections that have waiting calls, in round-robin order. */
-    private final Set<Connection> turns = new LinkedHashSet<>();
+    private final Set<Connection> normalQueue = new LinkedHashSet<>();
 
-    /** The demoted connections that have waiting calls. They are served only while {@link #turns} is empty. */
-    private final Set<Connection> lastTurns = new LinkedHashSet<>();
+    /** The demoted connections that have waiting calls. They are served only while {@link #normalQueue} is empty. */
+    private final Set<Connection> demotedQueue = new LinkedHashSet<>();
 
     private enum State {
         /** Neither holds nor waits for a reservation. */
@@ -94,7 +94,7 @@ public final class LargeSendBudget {
         List<SendReservation> admitted;
         Duration limit;
         synchronized (this) {
-            if (turns.isEmpty() && lastTurns.isEmpty()) {
+            if (normalQueue.isEmpty() && demotedQueue.isEmpty()) {
                 return;
             }
             limit = stuckLimit();
@@ -102,7 +102,7 @@ public final class LargeSendBudget {
             long needed = waitingBytes;
             for (Iterator<SendReservation> oldest = holders.iterator(); needed > 0 && oldest.hasNext(); ) {
                 SendReservation holder = oldest.next();
-                boolean isStuck = now - holder.movedNanos > limit.toNanos();
+                boolean isStuck = now - holder.lastProgressNanos > limit.toNanos();
                 if (isStuck && holder.state == State.ADMITTED) {
                     unused.add(holder);
                 } else if (isStuck && !holder.isEnding) {
@@ -112,7 +112,7 @@ public final class LargeSendBudget {
                 }
                 needed -= isStuck || holder.isEnding ? holder.bytes : 0;
             }
-            List.copyOf(lastTurns).forEach(connection -> connection.restoreIfDue(now));
+            List.copyOf(demotedQueue).forEach(connection -> connection.restoreIfDue(now));
             // Try again to grant reservations. Demotions change the queue order, and the message that is now first may
             // be small enough to fit.
             admitted = admit();
@@ -144,8 +144,8 @@ public final class LargeSendBudget {
      */
     private List<SendReservation> admit() {
         List<SendReservation> admitted = new ArrayList<>();
-        while (!turns.isEmpty() || !lastTurns.isEmpty()) {
-            Connection first = (turns.isEmpty() ? lastTurns : turns).iterator().next();
+        while (!normalQueue.isEmpty() || !demotedQueue.isEmpty()) {
+            Connection first = (normalQueue.isEmpty() ? demotedQueue : normalQueue).iterator().next();
             SendReservation next = first.waiting.iterator().next();
             if (!memory.tryAcquire(next.bytes)) {
                 break;
@@ -154,7 +154,7 @@ public final class LargeSendBudget {
             first.queueAgain(first.isDemoted);
             waitingBytes -= next.bytes;
             holders.add(next);
-            next.movedNanos = nanoTime.getAsLong();
+            next.lastProgressNanos = nanoTime.getAsLong();
             next.state = State.ADMITTED;
             admitted.add(next);
         }
@@ -219,7 +219,7 @@ public final class LargeSendBudget {
         }
 
         private Set<Connection> queue() {
-            return isDemoted ? lastTurns : turns;
+            return isDemoted ? demotedQueue : normalQueue;
         }
     }
 
@@ -242,7 +242,7 @@ public final class LargeSendBudget {
          * The time at which the call last made progress: it got its reservation, it started to send, or its client read
          * data.
          */
-        private long movedNanos;
+        private long lastProgressNanos;
 
         private boolean isEnding;
 
@@ -271,7 +271,7 @@ public final class LargeSendBudget {
          * Reserves memory for a message and returns true. If too little memory is free, queues the call and returns
          * false.
          */
-        boolean enter(int messageBytes) {
+        boolean tryReserve(int messageBytes) {
             List<SendReservation> admitted;
             synchronized (LargeSendBudget.this) {
                 if (state == State.ENDED || (state == State.ADMITTED && bytes >= messageBytes)) {
@@ -300,15 +300,15 @@ public final class LargeSendBudget {
                     // after all, so charge its bytes again.
                     memory.charge(bytes);
                 }
-                movedNanos = nanoTime.getAsLong();
+                lastProgressNanos = nanoTime.getAsLong();
                 state = State.SENDING;
             }
         }
 
         /** Records that the client has read part of the message. */
-        void moved() {
+        void recordProgress() {
             synchronized (LargeSendBudget.this) {
-                movedNanos = nanoTime.getAsLong();
+                lastProgressNanos = nanoTime.getAsLong();
             }
         }
 

@@ -30,7 +30,7 @@ public final class OpenCalls extends ServerStreamTracer.Factory implements Serve
 
     private static final Context.Key<Tracer> TRACER = Context.key("open-call");
 
-    private static final Set<String> WAITING = Set.of(
+    private static final Set<String> CONSUMER_METHODS = Set.of(
             MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getJoinMethod().getFullMethodName(),
@@ -65,7 +65,7 @@ public final class OpenCalls extends ServerStreamTracer.Factory implements Serve
     }
 
     private long limit(MethodDescriptor<?, ?> method) {
-        return WAITING.contains(method.getFullMethodName()) ? memory.limit() / 4 * 3 : memory.limit();
+        return CONSUMER_METHODS.contains(method.getFullMethodName()) ? memory.limit() / 4 * 3 : memory.limit();
     }
 
     private final class Tracer extends ServerStreamTracer {

@@ -43,7 +43,7 @@ public final class OutboundFlow {
 
     /** Returns whether slow clients hold so much buffer memory that responses should be kept small. */
     public boolean isMemoryShort() {
-        return buffers.isShort();
+        return buffers.isMemoryLow();
     }
 
     /** Returns whether a large message, charged to the {@link LargeSendBudget}, is being sent. */
@@ -84,8 +84,8 @@ public final class OutboundFlow {
 
     private boolean tryReserve(int bytes, int freeBytesMax) {
         boolean isTight = buffers.isNearlyFull() || reservation.isAdmitted();
-        isUsingBudget = bytes > (isTight ? SendBuffers.SHORT_READY_BYTES : freeBytesMax);
-        return !isUsingBudget || reservation.enter(bytes);
+        isUsingBudget = bytes > (isTight ? SendBuffers.LOW_MEMORY_READY_BYTES : freeBytesMax);
+        return !isUsingBudget || reservation.tryReserve(bytes);
     }
 
     /** Sends a message for which {@link #tryReserve(int)} has returned true. */
@@ -136,9 +136,9 @@ public final class OutboundFlow {
     }
 
     /** Records that the client has read some data, so that the call is not considered stalled. */
-    void moved() {
+    void recordProgress() {
         if (reservation.isSending()) {
-            reservation.moved();
+            reservation.recordProgress();
         }
     }
 

@@ -40,7 +40,7 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
      * The methods that are exempt from outbound flow control, because they are called often and have small responses.
      * PublishStream has its own flow control: it stops reading requests while too many results are unsent.
      */
-    private static final Set<String> SMALL_ANSWERS = Set.of(
+    private static final Set<String> SMALL_RESPONSE_METHODS = Set.of(
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
@@ -83,7 +83,7 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
 
     @Override
     public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (SMALL_ANSWERS.contains(call.getMethodDescriptor().getFullMethodName())) {
+        if (SMALL_RESPONSE_METHODS.contains(call.getMethodDescriptor().getFullMethodName())) {
             return next.startCall(call, headers);
         }
         ClientStreams streams = streams(call.getAttributes());
@@ -106,7 +106,7 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
     private <Q, A> Listener<Q> start(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, OutboundFlow outbound) {
         SendBuffers.Call<Q, A> charged = buffers.charge(call, outbound, OpenCalls.sentBytesOfCurrentCall());
-        return charged.listenedToBy(
+        return charged.wrapListener(
                 Contexts.interceptCall(Context.current().withValue(OUTBOUND_FLOW, outbound), charged, headers, next));
     }
 

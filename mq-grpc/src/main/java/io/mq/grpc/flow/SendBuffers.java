@@ -26,7 +26,7 @@ public final class SendBuffers {
     private static final Logger LOG = System.getLogger(SendBuffers.class.getName());
 
     /** The number of bytes that a call may buffer while memory is low. */
-    static final int SHORT_READY_BYTES = 4 << 10;
+    static final int LOW_MEMORY_READY_BYTES = 4 << 10;
 
     /** The heap that Netty's own objects take per buffered message. For small messages, this is most of the cost. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
@@ -46,7 +46,7 @@ public final class SendBuffers {
         this.memory = memory;
     }
 
-    boolean isShort() {
+    boolean isMemoryLow() {
         return memory.isHalfFull();
     }
 
@@ -65,7 +65,7 @@ public final class SendBuffers {
      */
     private int readyBytesMax() {
         long bytes = memory.limit() / 2 / Math.max(1, streams.get());
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(SHORT_READY_BYTES, bytes));
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(LOW_MEMORY_READY_BYTES, bytes));
     }
 
     /**
@@ -154,7 +154,7 @@ public final class SendBuffers {
             int allowed = Math.min(wantedReadyBytes, readyBytesMax());
             // Raise the threshold only while the call is ready. If the higher threshold itself made the call ready,
             // gRPC would not call {@code onReady}, and the sender would never resume.
-            if (allowed < readyBytes || (allowed > readyBytes && !isShort() && isReady())) {
+            if (allowed < readyBytes || (allowed > readyBytes && !isMemoryLow() && isReady())) {
                 useThreshold(allowed);
             }
             long before = sentBytes.getAsLong();
@@ -167,15 +167,15 @@ public final class SendBuffers {
             if (isUnary()) {
                 // Charge a unary response even if the call is ready. gRPC holds a unary response until the call closes,
                 // and reports the call as ready in the meantime.
-                if (bytes > SHORT_READY_BYTES) {
+                if (bytes > LOW_MEMORY_READY_BYTES) {
                     add(this, bytes);
                 }
             } else if (!isReady()) {
                 add(
                         this,
                         bytes + MESSAGE_OVERHEAD_BYTES + (charged == 0 ? earlierUnsent(before, earlierReadyBytes) : 0));
-                if (isShort() && readyBytes > SHORT_READY_BYTES) {
-                    useThreshold(SHORT_READY_BYTES);
+                if (isMemoryLow() && readyBytes > LOW_MEMORY_READY_BYTES) {
+                    useThreshold(LOW_MEMORY_READY_BYTES);
                 }
                 // The buffer may have drained between isReady() and add(). No further ready event would then come to
                 // release the charge, so check again.
@@ -208,7 +208,7 @@ public final class SendBuffers {
         }
 
         /** Wraps the call's listener to release the charge when the call becomes ready or ends. */
-        Listener<Q> listenedToBy(Listener<Q> handler) {
+        Listener<Q> wrapListener(Listener<Q> handler) {
             streams.addAndGet(isUnary() ? 0 : 1);
             return new SimpleForwardingServerCallListener<>(handler) {
                 @Override

@@ -33,7 +33,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     /** Whether the caller has half-closed, which may happen before the call has been routed. */
     private boolean isHalfClosed;
 
-    private boolean isGone;
+    private boolean hasEnded;
 
     AddressedCall(
             ServerMethodDefinition<?, ?> method,
@@ -64,7 +64,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
             call.onMessage(message);
             return;
         }
-        InputStream first = RawBytes.kept(message);
+        InputStream first = RawBytes.buffered(message);
         RequestAddress address =
                 RequestAddress.of(method.getMethodDescriptor().getFullMethodName(), RawBytes.peek(first));
         if (address.isKnownTo(broker)) {
@@ -79,17 +79,17 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     }
 
     private void start(RequestAddress address, InputStream first) {
-        if (isGone) {
+        if (hasEnded) {
             return;
         }
         try {
-            startWhereItBelongs(address, first);
+            routeAndStart(address, first);
         } catch (RuntimeException e) {
             StatusMapping.close(caller, e);
         }
     }
 
-    private void startWhereItBelongs(RequestAddress address, InputStream first) {
+    private void routeAndStart(RequestAddress address, InputStream first) {
         call = forwarding.start(method, caller, headers, broker.router().route(address.operation()), first);
         if (isHalfClosed) {
             call.onHalfClose();
@@ -106,7 +106,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onCancel() {
-        isGone = true;
+        hasEnded = true;
         if (call != null) {
             call.onCancel();
         }
@@ -114,7 +114,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onComplete() {
-        isGone = true;
+        hasEnded = true;
         if (call != null) {
             call.onComplete();
         }

@@ -45,11 +45,11 @@ public final class ClientAddress implements ServerInterceptor {
         }
         String forwarded = headers.get(Forwarding.FORWARDED_BY) == null ? null : headers.get(Forwarding.FORWARDED_FOR);
         String address =
-                forwarded == null ? shown(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)) : forwarded;
+                forwarded == null ? format(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)) : forwarded;
         return Contexts.interceptCall(Context.current().withValue(ADDRESS, address), call, headers, next);
     }
 
-    private static String shown(SocketAddress address) {
+    private static String format(SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : "";

@@ -48,7 +48,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private OutgoingCall outgoing;
 
     /** The listener of the local handler. Null unless this node serves the call itself. */
-    private RawCall.Reading<?> here;
+    private RawCall.Reading<?> localListener;
 
     /** Whether the request stream is half-closed, so that no more requests follow. */
     private boolean isHalfClosed;
@@ -60,7 +60,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private StatusRuntimeException endReason;
 
     /** Whether an attempt has already failed before it reached the leader. Only one such failure is retried. */
-    private boolean hasMissed;
+    private boolean hasRetried;
 
     /** Whether this is a {@code Consume} call whose first request has not been forwarded yet. */
     private boolean awaitsInit;
@@ -76,7 +76,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /**
      * Must be called on the event loop of the caller's connection, in the call's gRPC context.
      *
-     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     * @param first the caller's first request as a {@linkplain RawBytes#buffered buffered} message, or null if none has
      *     been read
      */
     ForwardedCall(
@@ -113,14 +113,14 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     }
 
     /** Starts the call at the given node, cancelling any earlier attempt. */
-    void passOn(LeaderConnection.Link link) {
-        giveUpAttempt();
+    void forwardTo(LeaderConnection.Link link) {
+        cancelAttempt();
         context.run(() -> outgoing = new OutgoingCall(link));
         outgoing.start();
     }
 
     /** Cancels the current attempt, if any. The attempt must not have reached its node yet. */
-    void giveUpAttempt() {
+    void cancelAttempt() {
         if (outgoing != null) {
             ClientCall<InputStream, InputStream> call = outgoing.call;
             outgoing = null;
@@ -129,26 +129,26 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     }
 
     /** Serves the call on this node. The call must not have reached another node. */
-    void serveHere() {
-        giveUpAttempt();
+    void serveLocally() {
+        cancelAttempt();
         context.run(() -> {
-            here = RawCall.start(method, caller, headers);
-            tellHere();
+            localListener = RawCall.start(method, caller, headers);
+            replayEventsLocally();
         });
     }
 
-    private void tellHere() {
+    private void replayEventsLocally() {
         InputStream given = first;
         first = null;
         if (given != null) {
-            here.onMessage(given);
+            localListener.onMessage(given);
         }
         if (isHalfClosed) {
-            here.onHalfClose();
+            localListener.onHalfClose();
         }
-        here.begin(given == null ? 0 : 1);
+        localListener.begin(given == null ? 0 : 1);
         if (caller.isReady()) {
-            here.onReady();
+            localListener.onReady();
         }
     }
 
@@ -190,21 +190,21 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onMessage(InputStream message) {
-        if (here != null) {
-            here.onMessage(message);
+        if (localListener != null) {
+            localListener.onMessage(message);
             return;
         }
         if (hasEnded || endReason != null) {
             return;
         }
-        InputStream request = awaitsInit ? noteInit(message) : message;
-        if (!requests.handOver(request, RawBytes.length(request))) {
+        InputStream request = awaitsInit ? inspectInit(message) : message;
+        if (!requests.tryForward(request, RawBytes.length(request))) {
             endNow(StatusMapping.toException(forwarding.memory().refusal()));
         }
     }
 
-    private InputStream noteInit(InputStream message) {
-        InputStream init = RawBytes.kept(message);
+    private InputStream inspectInit(InputStream message) {
+        InputStream init = RawBytes.buffered(message);
         awaitsInit = false;
         holdsLeases = RequestAddress.beginsQueueStream(RawBytes.peek(init));
         return init;
@@ -212,8 +212,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onHalfClose() {
-        if (here != null) {
-            here.onHalfClose();
+        if (localListener != null) {
+            localListener.onHalfClose();
             return;
         }
         boolean isFirst = !isHalfClosed;
@@ -225,22 +225,22 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onCancel() {
-        gone();
-        if (here != null) {
-            here.onCancel();
+        callerEnded();
+        if (localListener != null) {
+            localListener.onCancel();
         }
     }
 
     @Override
     public void onComplete() {
-        gone();
-        if (here != null) {
-            here.onComplete();
+        callerEnded();
+        if (localListener != null) {
+            localListener.onComplete();
         }
     }
 
     /** Releases the call's resources after the call has completed or the caller has cancelled it. */
-    private void gone() {
+    private void callerEnded() {
         if (!hasEnded) {
             ended();
         }
@@ -248,10 +248,10 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onReady() {
-        if (here != null) {
-            here.onReady();
+        if (localListener != null) {
+            localListener.onReady();
         } else if (outgoing != null && !hasEnded) {
-            outgoing.askForAnswer();
+            outgoing.requestResponse();
         }
     }
 
@@ -268,7 +268,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
 
         @Override
-        void ask() {
+        void requestNext() {
             caller.request(1);
         }
 
@@ -285,7 +285,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         private final ClientCall<InputStream, InputStream> call;
 
         /** Whether the next response has been requested but has not arrived yet. */
-        private boolean isAnswerAsked;
+        private boolean isResponseRequested;
 
         /** Whether the leader may have received the call. */
         private boolean isReached;
@@ -303,9 +303,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         void start() {
             Metadata copy = new Metadata();
             copy.merge(headers);
-            forwarding.sign(copy, session, ClientAddress.ofCall(context));
+            forwarding.addForwardingHeaders(copy, session, ClientAddress.ofCall(context));
             call.start(this, copy);
-            askForAnswer();
+            requestResponse();
         }
 
         /**
@@ -318,18 +318,18 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             isReached = true;
             connection.reached(ForwardedCall.this);
             forwarding.metrics().call();
-            passFirst();
-            if (isOver()) {
+            forwardFirstRequest();
+            if (isObsolete()) {
                 return;
             }
             if (isHalfClosed) {
                 call.halfClose();
             } else {
-                requests.flow();
+                requests.requestIfReady();
             }
         }
 
-        private void passFirst() {
+        private void forwardFirstRequest() {
             if (first != null) {
                 InputStream message = first;
                 first = null;
@@ -337,49 +337,49 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             }
         }
 
-        private boolean isOver() {
+        private boolean isObsolete() {
             return hasEnded || outgoing != this;
         }
 
         @Override
         public void onReady() {
-            if (!isOver()) {
+            if (!isObsolete()) {
                 reached();
-                requests.flow();
+                requests.requestIfReady();
             }
         }
 
         @Override
-        public void onHeaders(Metadata itsHeaders) {
-            if (!isOver()) {
+        public void onHeaders(Metadata responseHeaders) {
+            if (!isObsolete()) {
                 reached();
-                caller.sendHeaders(itsHeaders);
+                caller.sendHeaders(responseHeaders);
             }
         }
 
         @Override
         public void onMessage(InputStream message) {
-            if (!isOver()) {
-                isAnswerAsked = false;
+            if (!isObsolete()) {
+                isResponseRequested = false;
                 forwarding.metrics().bytes(RawBytes.length(message));
                 caller.sendMessage(message);
-                askForAnswer();
+                requestResponse();
             }
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
             isClosed = true;
-            if (isOver()) {
+            if (isObsolete()) {
                 return;
             }
-            if (!isReached && !hasMissed && status.getCode() == Code.UNAVAILABLE) {
-                hasMissed = true;
+            if (!isReached && !hasRetried && status.getCode() == Code.UNAVAILABLE) {
+                hasRetried = true;
                 outgoing = null;
-                connection.again(ForwardedCall.this);
+                connection.retry(ForwardedCall.this);
                 return;
             }
-            if (LeaderConnection.Link.isLoss(status, trailers)) {
+            if (LeaderConnection.Link.isConnectionLoss(status, trailers)) {
                 endNow(link.lost(method(), status.getDescription()));
                 return;
             }
@@ -395,9 +395,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
          * Requests the next response from the leader if the caller is ready to receive it. Responses need no forwarding
          * budget, because they are relayed one at a time and charged to the {@code SendBuffers} like local responses.
          */
-        private void askForAnswer() {
-            if (!isAnswerAsked && !isOver() && caller.isReady()) {
-                isAnswerAsked = true;
+        private void requestResponse() {
+            if (!isResponseRequested && !isObsolete() && caller.isReady()) {
+                isResponseRequested = true;
                 call.request(1);
             }
         }

@@ -18,7 +18,7 @@ abstract class ForwardedMessages {
     private final Runnable resume;
 
     /** Whether the next request has been asked for but has not arrived yet. */
-    private boolean isAsked;
+    private boolean isRequested;
 
     private boolean hasStopped;
 
@@ -28,39 +28,39 @@ abstract class ForwardedMessages {
     ForwardedMessages(MemoryAccount memory, ForwardingCounters metrics, Executor loop) {
         this.memory = memory;
         this.metrics = metrics;
-        this.resume = () -> loop.execute(this::flow);
+        this.resume = () -> loop.execute(this::requestIfReady);
     }
 
     abstract boolean isReceiverReady();
 
-    abstract void ask();
+    abstract void requestNext();
 
     abstract void send(InputStream message);
 
     /**
      * Requests the next message if the outgoing call is ready and memory is available. Call whenever either changes.
      */
-    void flow() {
+    void requestIfReady() {
         if (!isReceiverReady()) {
             return;
         }
         release();
-        if (!isAsked && !hasStopped && memory.mayRead(resume)) {
-            isAsked = true;
-            ask();
+        if (!isRequested && !hasStopped && memory.mayRead(resume)) {
+            isRequested = true;
+            requestNext();
         }
     }
 
     /** Sends a request on the outgoing call. Returns false, without sending, if the memory budget is exhausted. */
-    boolean handOver(InputStream message, int bytes) {
-        isAsked = false;
+    boolean tryForward(InputStream message, int bytes) {
+        isRequested = false;
         if (!memory.tryAcquire(bytes)) {
             return false;
         }
         held += bytes;
         metrics.bytes(bytes);
         send(message);
-        flow();
+        requestIfReady();
         return true;
     }
 

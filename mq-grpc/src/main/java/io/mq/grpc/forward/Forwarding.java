@@ -90,7 +90,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     private final Broker broker;
     private final String nodeId;
     private final ForwardingCounters metrics;
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final EventLoops loops;
     private final Optional<SslContext> tls;
     private final ThreadPoolExecutor lookups = lookups();
@@ -100,11 +100,11 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     private final Set<LeaderConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates */
-    public Forwarding(Broker broker, AuthInterceptor calls, EventLoops loops, Optional<NodeDialing> dialing) {
+    public Forwarding(Broker broker, AuthInterceptor auth, EventLoops loops, Optional<NodeDialing> dialing) {
         this.broker = broker;
         this.nodeId = broker.status().nodeId();
         this.metrics = broker.status().counters().forwarded();
-        this.calls = calls;
+        this.auth = auth;
         this.loops = loops;
         this.tls = dialing.map(TlsDetection::context);
         broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
@@ -131,7 +131,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     @Override
     public Attributes transportReady(Attributes transport) {
         return transport.toBuilder()
-                .set(CONNECTIONS, new LeaderConnections(this, loops.near()))
+                .set(CONNECTIONS, new LeaderConnections(this, loops.currentOrNext()))
                 .build();
     }
 
@@ -174,7 +174,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     /**
      * Starts a call at the leader of a shard, which may be this node.
      *
-     * @param first the caller's first request as a {@linkplain RawBytes#kept buffered} message, or null if none has
+     * @param first the caller's first request as a {@linkplain RawBytes#buffered buffered} message, or null if none has
      *     been read
      */
     ForwardedCall start(
@@ -184,7 +184,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
             Leadership leadership,
             InputStream first) {
         LeaderConnection connection = caller.getAttributes().get(CONNECTIONS).to(leadership);
-        ForwardedCall call = new ForwardedCall(method, caller, headers, calls.ofCurrentCall(), this, connection, first);
+        ForwardedCall call = new ForwardedCall(method, caller, headers, auth.currentSession(), this, connection, first);
         String from = headers.get(FORWARDED_BY);
         if (from != null && !leadership.isLeading()) {
             call.endNow(StatusMapping.toException(BrokerException.notLeading(
@@ -219,11 +219,11 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     }
 
     /** Adds the caller's identity and address, and this node's id, to the headers of a call to another node. */
-    public void sign(Metadata headers, Session session, Optional<String> client) {
-        session.forwardedCaller().ifPresent(who -> {
+    public void addForwardingHeaders(Metadata headers, Session session, Optional<String> client) {
+        session.forwardedCaller().ifPresent(identity -> {
             headers.discardAll(AuthInterceptor.AUTHORIZATION);
             headers.discardAll(AuthInterceptor.CALLER);
-            headers.put(AuthInterceptor.CALLER, who);
+            headers.put(AuthInterceptor.CALLER, identity);
         });
         headers.put(FORWARDED_BY, nodeId);
         client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
@@ -244,7 +244,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
 
     /**
      * Counts one more call as waiting for a leader, or returns false if too many are waiting. If this method returns
-     * true, the caller must later call {@link #waitIsOver}.
+     * true, the caller must later call {@link #endWait}.
      */
     boolean tryWait() {
         if (waiting.incrementAndGet() <= WAITING_MAX) {
@@ -254,7 +254,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
         return false;
     }
 
-    void waitIsOver() {
+    void endWait() {
         waiting.decrementAndGet();
     }
 

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 final class LeaderConnection {
 
     /** How long in-flight calls may wait for a response after a leader change or the start of a shutdown. */
-    private static final Duration ENDING = Duration.ofMillis(300);
+    private static final Duration GRACE_PERIOD = Duration.ofMillis(300);
 
     private final Forwarding forwarding;
     private final Leadership leadership;
@@ -58,7 +58,7 @@ final class LeaderConnection {
     private boolean isTimerSet;
 
     /** The error with which new calls are rejected. Null while calls are accepted. */
-    private StatusRuntimeException closedFor;
+    private StatusRuntimeException closeReason;
 
     /** A gRPC channel to one leader. */
     record Link(NodeAddresses leader, ManagedChannel channel) {
@@ -66,7 +66,7 @@ final class LeaderConnection {
         /**
          * Returns whether a call ended because the connection was lost, rather than with a status sent by the leader.
          */
-        static boolean isLoss(Status status, Metadata trailers) {
+        static boolean isConnectionLoss(Status status, Metadata trailers) {
             return status.getCode() == Code.UNAVAILABLE && !StatusMapping.hasDetails(trailers);
         }
 
@@ -80,12 +80,12 @@ final class LeaderConnection {
                 return Status.UNAVAILABLE.withDescription(text).asRuntimeException();
             }
             return StatusMapping.toException(
-                    changesNothing(method)
+                    isReadOnly(method)
                             ? BrokerException.notLeading(text)
                             : BrokerException.of(Reason.OUTCOME_UNKNOWN, text));
         }
 
-        private static boolean changesNothing(MethodDescriptor<?, ?> method) {
+        private static boolean isReadOnly(MethodDescriptor<?, ?> method) {
             return method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
                     && schema.getMethodDescriptor().getOptions().getIdempotencyLevel()
                             == IdempotencyLevel.NO_SIDE_EFFECTS;
@@ -118,8 +118,8 @@ final class LeaderConnection {
 
     /** Routes a new call, or makes it wait if no leader is known. */
     void begin(ForwardedCall call) {
-        if (closedFor != null) {
-            call.endNow(closedFor);
+        if (closeReason != null) {
+            call.endNow(closeReason);
             return;
         }
         if (!forwarding.tryWait()) {
@@ -135,16 +135,16 @@ final class LeaderConnection {
 
     private void route(ForwardedCall call) {
         if (leadership.isLeading()) {
-            waitsNoLonger(call);
-            call.serveHere();
+            stopWaiting(call);
+            call.serveLocally();
             return;
         }
-        leadership.otherLeader().ifPresent(leader -> call.passOn(linkTo(leader)));
+        leadership.otherLeader().ifPresent(leader -> call.forwardTo(linkTo(leader)));
     }
 
-    private void waitsNoLonger(ForwardedCall call) {
+    private void stopWaiting(ForwardedCall call) {
         if (waiting.remove(call) != null) {
-            forwarding.waitIsOver();
+            forwarding.endWait();
         }
     }
 
@@ -158,7 +158,7 @@ final class LeaderConnection {
     }
 
     /** Retries a call whose attempt failed before it reached the leader. */
-    void again(ForwardedCall call) {
+    void retry(ForwardedCall call) {
         loop.execute(() -> {
             if (waiting.containsKey(call) && call.link() == null) {
                 route(call);
@@ -168,12 +168,12 @@ final class LeaderConnection {
 
     /** Records that a call has reached the leader and is no longer waiting. */
     void reached(ForwardedCall call) {
-        waitsNoLonger(call);
+        stopWaiting(call);
         reached.add(call);
     }
 
     void ended(ForwardedCall call) {
-        waitsNoLonger(call);
+        stopWaiting(call);
         reached.remove(call);
     }
 
@@ -181,7 +181,7 @@ final class LeaderConnection {
      * Reroutes the waiting calls and closes any link to a former leader. Must be called after every leadership change.
      */
     void leadershipChanged() {
-        if (closedFor != null) {
+        if (closeReason != null) {
             return;
         }
         Optional<NodeAddresses> leader = leadership.otherLeader();
@@ -190,7 +190,7 @@ final class LeaderConnection {
         }
         for (ForwardedCall call : List.copyOf(waiting.keySet())) {
             if (call.link() == null || !call.link().equals(link)) {
-                call.giveUpAttempt();
+                call.cancelAttempt();
                 route(call);
             }
         }
@@ -208,7 +208,7 @@ final class LeaderConnection {
                 StatusMapping.toException(BrokerException.notLeading("node '%s' is no longer the leader; retry the call"
                         .formatted(old.leader().nodeId())));
         callsTo(old).forEach(call -> call.endLater(reason));
-        var unused = loop.schedule(() -> endNow(old), ENDING.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = loop.schedule(() -> endNow(old), GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private List<ForwardedCall> callsTo(Link to) {
@@ -225,10 +225,10 @@ final class LeaderConnection {
 
     private void setTimer(long nanos) {
         isTimerSet = true;
-        var unused = loop.schedule(this::endImpatient, nanos, TimeUnit.NANOSECONDS);
+        var unused = loop.schedule(this::expireWaitingCalls, nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void endImpatient() {
+    private void expireWaitingCalls() {
         isTimerSet = false;
         long now = System.nanoTime();
         for (Map.Entry<ForwardedCall, Long> call : List.copyOf(waiting.entrySet())) {
@@ -237,11 +237,11 @@ final class LeaderConnection {
                 setTimer(left);
                 return;
             }
-            call.getKey().endNow(whyItWaited(call.getKey()));
+            call.getKey().endNow(waitTimeoutError(call.getKey()));
         }
     }
 
-    private static StatusRuntimeException whyItWaited(ForwardedCall call) {
+    private static StatusRuntimeException waitTimeoutError(ForwardedCall call) {
         if (call.link() == null) {
             return StatusMapping.toException(Router.noLeader());
         }
@@ -258,17 +258,17 @@ final class LeaderConnection {
     void endAll(StatusRuntimeException reason) {
         refuse(reason);
         List.copyOf(reached).forEach(call -> call.endLater(reason));
-        var unused = loop.schedule(() -> endReads(reason), ENDING.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = loop.schedule(() -> endReads(reason), GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void refuse(StatusRuntimeException reason) {
-        closedFor = reason;
+        closeReason = reason;
         List.copyOf(waiting.keySet()).forEach(call -> call.endNow(reason));
     }
 
     private void endReads(StatusRuntimeException reason) {
         reached.stream()
-                .filter(call -> Link.changesNothing(call.method()))
+                .filter(call -> Link.isReadOnly(call.method()))
                 .toList()
                 .forEach(call -> call.endNow(reason));
     }

@@ -21,7 +21,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     private final MethodDescriptor<Q, A> method;
 
     /** The number of messages that the handler has requested while waiting for {@link #begin}, or -1 afterwards. */
-    private int askedEarly;
+    private int pendingRequests;
 
     private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {
         this.raw = raw;
@@ -51,10 +51,10 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
         /**
          * Passes the handler's pending {@code request(n)} calls to gRPC. Must be called once.
          *
-         * @param given the number of messages already delivered to the handler, which are not requested again
+         * @param delivered the number of messages already delivered to the handler, which are not requested again
          */
-        void begin(int given) {
-            call.begin(given);
+        void begin(int delivered) {
+            call.begin(delivered);
         }
 
         @Override
@@ -83,20 +83,20 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
         }
     }
 
-    private void begin(int given) {
-        int asked = askedEarly - given;
-        askedEarly = -1;
-        if (asked > 0) {
-            raw.request(asked);
+    private void begin(int delivered) {
+        int remaining = pendingRequests - delivered;
+        pendingRequests = -1;
+        if (remaining > 0) {
+            raw.request(remaining);
         }
     }
 
     @Override
     public void request(int messages) {
-        if (askedEarly < 0) {
+        if (pendingRequests < 0) {
             raw.request(messages);
         } else {
-            askedEarly += messages;
+            pendingRequests += messages;
         }
     }
 

@@ -47,7 +47,7 @@ public final class Routing extends HandlerRegistry {
             String name = method.getMethodDescriptor().getFullMethodName();
             // With only one shard, that shard's leader coordinates every group, so a call can be routed without reading
             // its first request.
-            if (RequestAddress.isIn(name) && broker.leaderships().size() > 1) {
+            if (RequestAddress.isRoutedByRequest(name) && broker.leaderships().size() > 1) {
                 ServerMethodDefinition<?, ?> addressed = forwarding.addressed(method);
                 handlers.put(name, () -> addressed);
             } else {

@@ -18,7 +18,7 @@ public final class InFlightFrameLimit {
     static final int MIN = 16;
 
     /** The total number of frames that is divided among the busy streams. */
-    private static final int ALL = 1024;
+    private static final int TOTAL = 1024;
 
     /** The number of streams that have unacknowledged frames. */
     private final AtomicInteger busy = new AtomicInteger();
@@ -34,7 +34,7 @@ public final class InFlightFrameLimit {
     }
 
     /** Returns the current per-stream limit on unacknowledged frames. */
-    int each() {
-        return Math.max(MIN, Math.min(MAX, ALL / Math.max(1, busy.get())));
+    int perStream() {
+        return Math.max(MIN, Math.min(MAX, TOTAL / Math.max(1, busy.get())));
     }
 }

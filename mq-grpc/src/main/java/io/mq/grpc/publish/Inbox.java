@@ -16,16 +16,16 @@ import java.util.function.Consumer;
 public final class Inbox<T> {
 
     private final Executor thread;
-    private final Consumer<List<T>> taker;
+    private final Consumer<List<T>> consumer;
 
     /**
      * The items not yet consumed. Adding the first item submits a task that drains them all. Guarded by {@code this}.
      */
     private List<T> waiting = new ArrayList<>();
 
-    Inbox(Executor thread, Consumer<List<T>> taker) {
+    Inbox(Executor thread, Consumer<List<T>> consumer) {
         this.thread = thread;
-        this.taker = taker;
+        this.consumer = consumer;
     }
 
     /**
@@ -45,7 +45,7 @@ public final class Inbox<T> {
             waiting.add(item);
         }
         if (isFirst) {
-            thread.execute(() -> taker.accept(takeAll()));
+            thread.execute(() -> consumer.accept(takeAll()));
         }
     }
 

@@ -48,13 +48,13 @@ public final class LargePublishes {
      * for this. The journal charges each publish itself, so the bytes would count twice, and small commands would have
      * to queue behind large publishes.
      */
-    private final MemoryAccount turns;
+    private final MemoryAccount inProgress;
 
     private final MemoryAccount requests;
     private final EventLoops loops;
 
     public LargePublishes(MemoryBudget memory, EventLoops loops) {
-        this.turns = new MemoryAccount(Share.JOURNAL, memory.limits().of(Share.JOURNAL) / 2);
+        this.inProgress = new MemoryAccount(Share.JOURNAL, memory.limits().of(Share.JOURNAL) / 2);
         this.requests = memory.account(Share.GRPC_REQUESTS);
         this.loops = loops;
     }
@@ -63,11 +63,11 @@ public final class LargePublishes {
         return RawMethods.each(
                 service,
                 method ->
-                        METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? inTurns(method) : method);
+                        METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? withQueueing(method) : method);
     }
 
     @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
-    private <A> ServerMethodDefinition<Object, A> inTurns(ServerMethodDefinition<?, A> typed) {
+    private <A> ServerMethodDefinition<Object, A> withQueueing(ServerMethodDefinition<?, A> typed) {
         ServerMethodDefinition<Object, A> method = (ServerMethodDefinition<Object, A>) typed;
         MethodDescriptor<Object, A> descriptor = method.getMethodDescriptor();
         return ServerMethodDefinition.create(
@@ -117,7 +117,7 @@ public final class LargePublishes {
         private Unparsed held;
 
         private int chargedBytes;
-        private volatile Reservation turn;
+        private volatile Reservation reservation;
 
         Call(ServerCall<Object, A> call, MethodDescriptor<Object, A> parser) {
             super(call);
@@ -144,29 +144,29 @@ public final class LargePublishes {
                     if (held == null) {
                         handler.onHalfClose();
                     } else {
-                        awaitTurn(handler);
+                        awaitMemory(handler);
                     }
                 }
 
                 @Override
                 public void onCancel() {
-                    endTurn();
+                    releaseReservation();
                     dropHeld();
                     handler.onCancel();
                 }
 
                 @Override
                 public void onComplete() {
-                    endTurn();
+                    releaseReservation();
                     dropHeld();
                     handler.onComplete();
                 }
             };
         }
 
-        private void awaitTurn(Listener<Object> handler) {
-            turn = turns.reserve(held.bytes);
-            if (turn.isGranted()) {
+        private void awaitMemory(Listener<Object> handler) {
+            reservation = inProgress.reserve(held.bytes);
+            if (reservation.isGranted()) {
                 publish(handler);
                 return;
             }
@@ -176,7 +176,7 @@ public final class LargePublishes {
             requests.charge(chargedBytes);
             Executor loop = loops.current();
             Runnable publishing = Context.current().wrap(() -> publish(handler));
-            var unused = turn.granted(loop).thenRunAsync(publishing, loop);
+            var unused = reservation.granted(loop).thenRunAsync(publishing, loop);
         }
 
         private void publish(Listener<Object> handler) {
@@ -221,14 +221,14 @@ public final class LargePublishes {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            endTurn();
+            releaseReservation();
             super.close(status, trailers);
         }
 
-        private void endTurn() {
-            Reservation taken = turn;
-            if (taken != null) {
-                taken.close();
+        private void releaseReservation() {
+            Reservation current = reservation;
+            if (current != null) {
+                current.close();
             }
         }
     }

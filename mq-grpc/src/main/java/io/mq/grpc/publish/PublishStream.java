@@ -53,7 +53,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     private final ScheduledExecutorService timer;
     private final MemoryAccount journalMemory;
     private final Runnable resume;
-    private final InFlightFrameLimit shares;
+    private final InFlightFrameLimit frameLimit;
     private final Runnable onEnded;
     private final Inbox<Outcome> outcomes;
 
@@ -99,24 +99,24 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             Executor loop,
             ScheduledExecutorService timer,
             MemoryAccount journalMemory,
-            InFlightFrameLimit shares,
+            InFlightFrameLimit frameLimit,
             Runnable onEnded) {
         this.session = session.longLived(this::endLater);
         this.call = call;
         this.loop = loop;
         this.timer = timer;
         this.journalMemory = journalMemory;
-        this.resume = () -> loop.execute(this::readOn);
-        this.shares = shares;
+        this.resume = () -> loop.execute(this::requestNext);
+        this.frameLimit = frameLimit;
         this.onEnded = onEnded;
-        this.outcomes = new Inbox<>(loop, this::answer);
+        this.outcomes = new Inbox<>(loop, this::acknowledge);
     }
 
     @Override
     public void begin() {
         call.disableAutoRequest();
         call.setOnReadyThreshold(READY_BYTES);
-        call.setOnReadyHandler(this::readOn);
+        call.setOnReadyHandler(this::requestNext);
         call.setOnCancelHandler(this::ended);
         isReading = true;
         call.request(1);
@@ -170,7 +170,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
         }
         topic = name;
         call.onNext(PublishStreamMessages.ready(start, session.batchBytesMax()));
-        readOn();
+        requestNext();
     }
 
     private void requireOpen() {
@@ -186,12 +186,12 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     private void publish(ReceivedFrame frame) {
         int bytes = frame.batch() == null ? 0 : frame.batch().sizeInBytes();
         if (framesInFlight++ == 0) {
-            shares.began();
+            frameLimit.began();
         }
         bytesInFlight += bytes;
         isLastFrameSmall = bytes <= SMALL_FRAME_BYTES;
         outcomes.addWhenDone(submit(frame), (published, failure) -> new Outcome(frame, bytes, published, failure));
-        readOn();
+        requestNext();
     }
 
     private CompletableFuture<Published> submit(ReceivedFrame frame) {
@@ -206,20 +206,20 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
         }
     }
 
-    private void answer(List<Outcome> answered) {
-        for (Outcome outcome : answered) {
+    private void acknowledge(List<Outcome> completed) {
+        for (Outcome outcome : completed) {
             bytesInFlight -= outcome.bytes;
         }
-        framesInFlight -= answered.size();
+        framesInFlight -= completed.size();
         if (framesInFlight == 0) {
-            shares.ended();
+            frameLimit.ended();
         }
         if (hasEnded) {
             return;
         }
-        send(answered.stream().map(Outcome::result).toList());
+        send(completed.stream().map(Outcome::result).toList());
         endIfDue();
-        readOn();
+        requestNext();
     }
 
     private void send(List<FrameResult> results) {
@@ -243,7 +243,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     }
 
     /** Requests the next frame, unless one is already requested or flow control forbids it. */
-    private void readOn() {
+    private void requestNext() {
         if (isReading || hasEnded || isHalfClosed || endReason != null || topic == null) {
             return;
         }
@@ -261,15 +261,15 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             long pause = session.publishPauseNanos();
             isPausing = pause > 0;
             if (isPausing) {
-                var unused = timer.schedule(() -> loop.execute(this::goOn), pause, TimeUnit.NANOSECONDS);
+                var unused = timer.schedule(() -> loop.execute(this::endPause), pause, TimeUnit.NANOSECONDS);
             }
         }
         return isPausing;
     }
 
-    private void goOn() {
+    private void endPause() {
         isPausing = false;
-        readOn();
+        requestNext();
     }
 
     /**
@@ -281,7 +281,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     }
 
     private boolean hasWindow() {
-        return bytesInFlight < WINDOW_BYTES && framesInFlight < shares.each();
+        return bytesInFlight < WINDOW_BYTES && framesInFlight < frameLimit.perStream();
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class AdminService extends AdminServiceImplBase {
     private final String nodeId;
     private final String version;
     private final InstantSource clock;
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final UnaryResponder responses;
     private final LeaderWatches leaderWatches;
 
@@ -74,11 +74,11 @@ public final class AdminService extends AdminServiceImplBase {
             InstantSource clock,
             UnaryResponder responses,
             LeaderWatches leaderWatches,
-            AuthInterceptor calls) {
+            AuthInterceptor auth) {
         this.nodeId = broker.status().nodeId();
         this.version = broker.status().version();
         this.clock = clock;
-        this.calls = calls;
+        this.auth = auth;
         this.responses = responses;
         this.leaderWatches = leaderWatches;
     }
@@ -103,51 +103,51 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().describeCluster(), ClusterMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().describeCluster(), ClusterMessages::toProto);
     }
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().drainNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().drainNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().resumeNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().resumeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().removeNode(request.getNodeId()), ClusterMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().removeNode(request.getNodeId()), ClusterMessages::toProto);
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<ClusterDescription> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall().transferLeader(request.getShard(), request.getNodeId()),
+                () -> auth.currentSession().transferLeader(request.getShard(), request.getNodeId()),
                 ClusterMessages::toProto);
     }
 
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().finishUpgrade(), ClusterMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().finishUpgrade(), ClusterMessages::toProto);
     }
 
     @Override
     public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().shredTopic(request.getName()), TopicMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().shredTopic(request.getName()), TopicMessages::toProto);
     }
 
     @Override
     public void describeCaller(DescribeCallerRequest request, StreamObserver<Caller> caller) {
-        caller.onNext(AccessMessages.toProto(calls.ofCurrentCall().authorizer().caller()));
+        caller.onNext(AccessMessages.toProto(auth.currentSession().authorizer().caller()));
         caller.onCompleted();
     }
 
     @Override
     public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> caller) {
-        AccessAdministration access = calls.ofCurrentCall().access();
+        AccessAdministration access = auth.currentSession().access();
         responses.compute(caller, () -> {
             ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
             access.users().forEach(user -> response.addUsers(AccessMessages.toProto(user)));
@@ -159,7 +159,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void createUser(CreateUserRequest request, StreamObserver<User> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall()
+                () -> auth.currentSession()
                         .access()
                         .createUser(
                                 request.getName(),
@@ -172,7 +172,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void alterUser(AlterUserRequest request, StreamObserver<User> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall()
+                () -> auth.currentSession()
                         .access()
                         .alterUser(
                                 request.getName(),
@@ -188,13 +188,13 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall().access().deleteUser(request.getName()),
+                () -> auth.currentSession().access().deleteUser(request.getName()),
                 done -> DeleteUserResponse.getDefaultInstance());
     }
 
     @Override
     public void listAccessRules(ListAccessRulesRequest request, StreamObserver<ListAccessRulesResponse> caller) {
-        AccessAdministration access = calls.ofCurrentCall().access();
+        AccessAdministration access = auth.currentSession().access();
         responses.compute(caller, () -> {
             ListAccessRulesResponse.Builder response = ListAccessRulesResponse.newBuilder();
             access.rules().forEach(rule -> response.addRules(AccessMessages.toProto(rule)));
@@ -207,7 +207,7 @@ public final class AdminService extends AdminServiceImplBase {
         AccessRule rule = request.getRule();
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall()
+                () -> auth.currentSession()
                         .access()
                         .addRule(
                                 !rule.getDeny(),
@@ -220,13 +220,13 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteAccessRule(DeleteAccessRuleRequest request, StreamObserver<DeleteAccessRuleResponse> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall().access().deleteRule(request.getId()),
+                () -> auth.currentSession().access().deleteRule(request.getId()),
                 done -> DeleteAccessRuleResponse.getDefaultInstance());
     }
 
     @Override
     public void listQuotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> caller) {
-        AccessAdministration access = calls.ofCurrentCall().access();
+        AccessAdministration access = auth.currentSession().access();
         responses.compute(caller, () -> {
             ListQuotasResponse.Builder response = ListQuotasResponse.newBuilder();
             access.quotas().forEach(quota -> response.addQuotas(AccessMessages.toProto(quota)));
@@ -238,7 +238,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void setQuota(SetQuotaRequest request, StreamObserver<Quota> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall().access().setQuota(AccessMessages.quota(request.getQuota())),
+                () -> auth.currentSession().access().setQuota(AccessMessages.quota(request.getQuota())),
                 AccessMessages::toProto);
     }
 
@@ -246,7 +246,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteQuota(DeleteQuotaRequest request, StreamObserver<DeleteQuotaResponse> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall()
+                () -> auth.currentSession()
                         .access()
                         .deleteQuota(AccessMessages.subject(request.getUser(), request.getRole())),
                 done -> DeleteQuotaResponse.getDefaultInstance());
@@ -254,7 +254,7 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> caller) {
-        AccessAdministration access = calls.ofCurrentCall().access();
+        AccessAdministration access = auth.currentSession().access();
         responses.compute(caller, () -> {
             ListTokensResponse.Builder response = ListTokensResponse.newBuilder();
             access.tokens().forEach(token -> response.addTokens(AccessMessages.toProto(token)));
@@ -266,7 +266,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall()
+                () -> auth.currentSession()
                         .access()
                         .createToken(
                                 request.getOwner().isEmpty() ? Optional.empty() : Optional.of(request.getOwner()),
@@ -284,13 +284,13 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteToken(DeleteTokenRequest request, StreamObserver<DeleteTokenResponse> caller) {
         responses.send(
                 caller,
-                () -> calls.ofCurrentCall().access().deleteToken(request.getId()),
+                () -> auth.currentSession().access().deleteToken(request.getId()),
                 done -> DeleteTokenResponse.getDefaultInstance());
     }
 
     @Override
     public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> caller) {
-        AccessAdministration access = calls.ofCurrentCall().access();
+        AccessAdministration access = auth.currentSession().access();
         responses.compute(
                 caller,
                 () -> AccessMessages.toProto(access.explain(
@@ -301,7 +301,7 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void listAuditEvents(ListAuditEventsRequest request, StreamObserver<ListAuditEventsResponse> caller) {
-        responses.send(caller, () -> calls.ofCurrentCall().access().audit(request.getLimit()), AccessMessages::toProto);
+        responses.send(caller, () -> auth.currentSession().access().audit(request.getLimit()), AccessMessages::toProto);
     }
 
     private PingResponse echo(PingRequest request) {

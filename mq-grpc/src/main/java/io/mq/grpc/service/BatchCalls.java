@@ -44,23 +44,23 @@ import io.mq.proto.PublishStreamResponse;
 public final class BatchCalls {
 
     private final Broker broker;
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final GroupCoordinators coordinators;
     private final UnaryResponder responses;
     private final EventLoops loops;
-    private final InFlightFrameLimit shares = new InFlightFrameLimit();
+    private final InFlightFrameLimit frameLimit = new InFlightFrameLimit();
     private final ConsumeConfig consumeConfig;
     private final OpenStreams<PublishStream> streams = new OpenStreams<>();
 
     public BatchCalls(
             Broker broker,
-            AuthInterceptor calls,
+            AuthInterceptor auth,
             GroupCoordinators coordinators,
             UnaryResponder responses,
             EventLoops loops,
             ConsumeConfig consumeConfig) {
         this.broker = broker;
-        this.calls = calls;
+        this.auth = auth;
         this.coordinators = coordinators;
         this.responses = responses;
         this.loops = loops;
@@ -95,17 +95,17 @@ public final class BatchCalls {
 
     private StreamObserver<ConsumeRequest> consume(StreamObserver<RawResponse> caller) {
         ServerCallStreamObserver<RawResponse> call = (ServerCallStreamObserver<RawResponse>) caller;
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         String client = ClientAddress.ofCurrentCall();
         OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         return new ConsumeCall(
                 call,
                 new ConsumeStream(session, coordinators, call, consumeConfig, client, outbound, loops.ifCurrent()),
-                () -> new QueueStream(session, call, outbound, loops.near(), consumeConfig, client));
+                () -> new QueueStream(session, call, outbound, loops.currentOrNext(), consumeConfig, client));
     }
 
     private void fetch(FetchRequest request, StreamObserver<RawResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         ServerCallStreamObserver<RawResponse> call = (ServerCallStreamObserver<RawResponse>) caller;
         call.setOnCloseHandler(outbound::end);
@@ -131,12 +131,12 @@ public final class BatchCalls {
 
     private StreamObserver<StreamRequest> publishStream(StreamObserver<PublishStreamResponse> caller) {
         PublishStream opened = streams.open(onEnded -> new PublishStream(
-                calls.ofCurrentCall(),
+                auth.currentSession(),
                 (ServerCallStreamObserver<PublishStreamResponse>) caller,
                 loops.current(),
                 consumeConfig.scheduler(),
                 broker.memory().account(Share.JOURNAL),
-                shares,
+                frameLimit,
                 onEnded));
         // Check the leadership again. If this node lost it just before the stream was registered, the leadership
         // listener has missed this stream.
@@ -145,7 +145,7 @@ public final class BatchCalls {
     }
 
     private void publishBatch(ReceivedFrame frame, StreamObserver<PublishBatchResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller,
                 () -> {

@@ -44,14 +44,14 @@ public final class LeaderWatches {
         this.nodeId = broker.status().nodeId();
         this.shards = broker.leaderships();
         this.loops = loops;
-        shards.forEach(shard -> shard.onChange(this::tellAll));
-        if (hasOthers()) {
+        shards.forEach(shard -> shard.onChange(this::notifyWatchers));
+        if (isClustered()) {
             var unused = timer.scheduleWithFixedDelay(
-                    this::tellAll, HEARTBEAT_INTERVAL.toNanos(), HEARTBEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+                    this::notifyWatchers, HEARTBEAT_INTERVAL.toNanos(), HEARTBEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    private boolean hasOthers() {
+    private boolean isClustered() {
         return shards.get(0) != Leadership.ALONE;
     }
 
@@ -64,7 +64,7 @@ public final class LeaderWatches {
         call.onNext(current());
     }
 
-    private void tellAll() {
+    private void notifyWatchers() {
         watches.forEach(watch -> watch.loop().execute(() -> {
             if (watch.call().isReady()) {
                 watch.call().onNext(current());
@@ -78,9 +78,9 @@ public final class LeaderWatches {
                 .setAnsweringNodeId(nodeId)
                 .setNodeId(first.getNodeId())
                 .setGrpcAddress(first.getGrpcAddress())
-                .setSpreadsReaders(broker.spreadsReaders());
+                .setSpreadsReaders(broker.distributesCoordinators());
         shards.stream().skip(1).map(this::leader).forEach(message::addOthers);
-        if (hasOthers()) {
+        if (isClustered()) {
             message.setNextWithin(Times.toProto(HEARTBEAT_INTERVAL));
         }
         return message.build();

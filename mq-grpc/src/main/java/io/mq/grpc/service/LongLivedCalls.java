@@ -25,12 +25,12 @@ import java.util.concurrent.Executor;
 public final class LongLivedCalls implements ServerInterceptor {
 
     private final EventLoops loops;
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final OpenStreams<LongLivedCall<?>> open = new OpenStreams<>();
 
-    public LongLivedCalls(EventLoops loops, AuthInterceptor calls) {
+    public LongLivedCalls(EventLoops loops, AuthInterceptor auth) {
         this.loops = loops;
-        this.calls = calls;
+        this.auth = auth;
     }
 
     @Override
@@ -41,7 +41,7 @@ public final class LongLivedCalls implements ServerInterceptor {
         EndableCall<Q, A> endable = new EndableCall<>(call);
         Listener<Q> handler = next.startCall(endable, headers);
         LongLivedCall<Q> opened = open.open(onEnded ->
-                new LongLivedCall<>(handler, endable, calls.sessionIfAuthenticated(), loops.current(), onEnded));
+                new LongLivedCall<>(handler, endable, auth.sessionIfAuthenticated(), loops.current(), onEnded));
         return opened;
     }
 

@@ -72,18 +72,18 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     private final UnaryResponder responses;
     private final EventLoops loops;
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final GroupCoordinators coordinators;
     private final ScheduledExecutorService timer;
 
     public MessageQueueService(
             UnaryResponder responses,
             EventLoops loops,
-            AuthInterceptor calls,
+            AuthInterceptor auth,
             GroupCoordinators coordinators,
             ScheduledExecutorService timer) {
         this.timer = timer;
-        this.calls = calls;
+        this.auth = auth;
         this.coordinators = coordinators;
         this.responses = responses;
         this.loops = loops;
@@ -91,7 +91,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller,
                 () -> session.createTopic(
@@ -105,7 +105,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(caller, () -> session.publish(RecordMessages.request(request)), RecordMessages::toProto);
     }
 
@@ -114,25 +114,25 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) caller;
         OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
-        if (calls.ofCurrentCall().queues().isQueue(request.getConsumerGroup())) {
-            new QueueSubscriber(calls.ofCurrentCall(), call, outbound, loops.near(), timer).begin(request, client);
+        if (auth.currentSession().queues().isQueue(request.getConsumerGroup())) {
+            new QueueSubscriber(auth.currentSession(), call, outbound, loops.currentOrNext(), timer).begin(request, client);
             return;
         }
         Executor loop = loops.current();
         CompletableFuture<Subscription> opened = new CompletableFuture<>();
-        Session session = calls.ofCurrentCall().longLived(reason -> {
+        Session session = auth.currentSession().longLived(reason -> {
             var unused = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
         });
         LargeMessageTracker large = new LargeMessageTracker();
-        ConsumerThrottle pace = new ConsumerThrottle(session, timer, () -> {
+        ConsumerThrottle throttle = new ConsumerThrottle(session, timer, () -> {
             var unused = opened.thenAcceptAsync(Subscription::resume, loop);
         });
         try {
-            ConsumeInit init = ConsumeMessages.named(SubscribeMessages.asInit(request), session);
+            ConsumeInit init = ConsumeMessages.withConsumerId(SubscribeMessages.asInit(request), session);
             MessageSource source = coordinators.messageSource(session, init, client);
             Subscription subscription = source.subscribe(
                     SubscribeMessages.request(request, client).withConsumerId(init.getConsumerId()),
-                    new CallSubscriber(call, loops.ifCurrent(), outbound, large, pace));
+                    new CallSubscriber(call, loops.ifCurrent(), outbound, large, throttle));
             source.begin(() -> {});
             opened.complete(subscription);
             outbound.onAdmitted(subscription::resume);
@@ -153,7 +153,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                 outbound.end();
                 session.close();
                 if (!outbound.isReset()) {
-                    large.cancelled().ifPresent(source::leftAfter);
+                    large.cancelled().ifPresent(source::cancelledAfter);
                 }
                 subscription.cancel();
             });
@@ -165,14 +165,14 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public StreamObserver<ConsumeRequest> join(StreamObserver<ConsumeResponse> caller) {
-        JoinStream stream = coordinators.serve(calls.ofCurrentCall(), ClientAddress.ofCurrentCall(), caller);
+        JoinStream stream = coordinators.serve(auth.currentSession(), ClientAddress.ofCurrentCall(), caller);
         ((ServerCallStreamObserver<ConsumeResponse>) caller).setOnCancelHandler(stream::cancelled);
         return stream;
     }
 
     @Override
     public void peek(PeekRequest request, StreamObserver<PeekResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.sendLarge(
                 caller,
                 () -> session.peek(
@@ -187,7 +187,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void commitOffset(CommitOffsetRequest request, StreamObserver<CommitOffsetResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller,
                 () -> session.commit(
@@ -204,7 +204,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.compute(caller, () -> {
             Page<TopicDescription> page = Page.of(
                     session.topics(),
@@ -219,7 +219,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.compute(
                 caller,
                 () -> DescribeTopicResponse.newBuilder()
@@ -229,7 +229,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller,
                 () -> session.alterTopic(
@@ -245,28 +245,28 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller, () -> session.deleteTopic(request.getName()), to(DeleteTopicResponse.getDefaultInstance()));
     }
 
     @Override
     public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.compute(
                 caller, () -> GroupMessages.toOffsets(session.offsets(request.getConsumerGroup(), request.getTopic())));
     }
 
     @Override
     public void seek(SeekRequest request, StreamObserver<SeekResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(caller, () -> session.seek(SeekMessages.request(request)), SeekMessages::toProto);
     }
 
     @Override
     public void listConsumerGroups(
             ListConsumerGroupsRequest request, StreamObserver<ListConsumerGroupsResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.compute(caller, () -> {
             Page<String> page = Page.of(
                     session.groups(),
@@ -282,14 +282,14 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void describeConsumerGroup(
             DescribeConsumerGroupRequest request, StreamObserver<DescribeConsumerGroupResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.compute(caller, () -> GroupMessages.toProto(session.describeGroup(request.getConsumerGroup())));
     }
 
     @Override
     public void deleteConsumerGroup(
             DeleteConsumerGroupRequest request, StreamObserver<DeleteConsumerGroupResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.send(
                 caller,
                 () -> session.deleteGroup(request.getConsumerGroup()),

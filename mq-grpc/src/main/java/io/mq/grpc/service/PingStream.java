@@ -30,7 +30,7 @@ final class PingStream implements StreamObserver<PingRequest> {
     /** Starts reading requests. Must be called once, before the call's first message. */
     void begin() {
         call.disableAutoRequest();
-        call.setOnReadyHandler(this::readOn);
+        call.setOnReadyHandler(this::requestNext);
         isReading = true;
         call.request(1);
     }
@@ -40,12 +40,12 @@ final class PingStream implements StreamObserver<PingRequest> {
         isReading = false;
         if (!hasEnded) {
             call.onNext(echo.apply(request));
-            readOn();
+            requestNext();
         }
     }
 
     /** Requests the next ping, unless one is already requested or the send buffer is full. */
-    private void readOn() {
+    private void requestNext() {
         if (!isReading && !hasEnded && call.isReady()) {
             isReading = true;
             call.request(1);

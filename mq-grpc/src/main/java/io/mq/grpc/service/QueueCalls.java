@@ -37,11 +37,11 @@ import java.util.function.Function;
 
 /** Implements the unary calls for queue groups and scheduled messages. */
 public final class QueueCalls {
-    private final AuthInterceptor calls;
+    private final AuthInterceptor auth;
     private final UnaryResponder responses;
 
-    public QueueCalls(AuthInterceptor calls, UnaryResponder responses) {
-        this.calls = calls;
+    public QueueCalls(AuthInterceptor auth, UnaryResponder responses) {
+        this.auth = auth;
         this.responses = responses;
     }
 
@@ -52,69 +52,69 @@ public final class QueueCalls {
         methods.replace(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), this::list);
         methods.replace(
                 MessageQueueServiceGrpc.getSettleMethod(),
-                answer(
-                        (session, asked) -> QueueMessages.settle(
+                unaryHandler(
+                        (session, request) -> QueueMessages.settle(
                                 session,
-                                asked.getTopic(),
-                                asked.getConsumerGroup(),
-                                asked.getSettlementsList(),
+                                request.getTopic(),
+                                request.getConsumerGroup(),
+                                request.getSettlementsList(),
                                 responses.loop()),
                         Function.<SettleResponse>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
-                answer(
-                        (session, asked) -> session.queues()
+                unaryHandler(
+                        (session, request) -> session.queues()
                                 .alterGroup(
-                                        asked.getConsumerGroup(),
-                                        GroupMessages.change(asked.getSettings()),
-                                        asked.getTopicsList()),
+                                        request.getConsumerGroup(),
+                                        GroupMessages.change(request.getSettings()),
+                                        request.getTopicsList()),
                         GroupMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getExplainDeliveryMethod(),
-                answer(
-                        (session, asked) -> session.queues()
+                unaryHandler(
+                        (session, request) -> session.queues()
                                 .explain(
-                                        asked.getTopic(),
-                                        asked.getConsumerGroup(),
-                                        new MessagePlace(asked.getPartition(), asked.getOffset())),
+                                        request.getTopic(),
+                                        request.getConsumerGroup(),
+                                        new MessagePlace(request.getPartition(), request.getOffset())),
                         BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getFreeMessagesMethod(),
-                answer(
-                        (session, asked) -> session.queues()
+                unaryHandler(
+                        (session, request) -> session.queues()
                                 .free(
-                                        asked.getTopic(),
-                                        asked.getConsumerGroup(),
-                                        BacklogMessages.places(asked.getMessagesList())),
+                                        request.getTopic(),
+                                        request.getConsumerGroup(),
+                                        BacklogMessages.places(request.getMessagesList())),
                         BacklogMessages::changed));
         methods.replace(
                 MessageQueueServiceGrpc.getSkipMessagesMethod(),
-                answer(
-                        (session, asked) -> session.queues()
+                unaryHandler(
+                        (session, request) -> session.queues()
                                 .skip(
-                                        asked.getTopic(),
-                                        asked.getConsumerGroup(),
-                                        BacklogMessages.places(asked.getMessagesList())),
+                                        request.getTopic(),
+                                        request.getConsumerGroup(),
+                                        BacklogMessages.places(request.getMessagesList())),
                         BacklogMessages::changed));
         methods.replace(
-                MessageQueueServiceGrpc.getEditMessageMethod(), answer(QueueCalls::edit, BacklogMessages::toProto));
+                MessageQueueServiceGrpc.getEditMessageMethod(), unaryHandler(QueueCalls::edit, BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getRedriveMethod(),
-                answer(
-                        (session, asked) -> session.queues()
-                                .redrive(asked.getTopic(), asked.getConsumerGroup(), BacklogMessages.request(asked)),
+                unaryHandler(
+                        (session, request) -> session.queues()
+                                .redrive(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),
                         BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),
-                answer(
-                        (session, asked) -> session.cancelScheduled(asked.getTopic(), asked.getScheduleId()),
+                unaryHandler(
+                        (session, request) -> session.cancelScheduled(request.getTopic(), request.getScheduleId()),
                         done -> CancelScheduledResponse.getDefaultInstance()));
         return methods.build();
     }
 
-    private <Q, R, A> ServerCalls.UnaryMethod<Q, A> answer(
+    private <Q, R, A> ServerCalls.UnaryMethod<Q, A> unaryHandler(
             BiFunction<Session, Q, CompletableFuture<R>> call, Function<R, A> toProto) {
-        return (request, caller) -> responses.send(caller, () -> call.apply(calls.ofCurrentCall(), request), toProto);
+        return (request, caller) -> responses.send(caller, () -> call.apply(auth.currentSession(), request), toProto);
     }
 
     private void receive(ReceiveRequest request, StreamObserver<ReceiveResponse> caller) {
@@ -123,7 +123,7 @@ public final class QueueCalls {
         Executor loop = responses.loop();
         call.setOnCloseHandler(outbound::end);
         responses.send(caller, () -> {
-            CompletableFuture<LeasedBatch> leased = calls.ofCurrentCall()
+            CompletableFuture<LeasedBatch> leased = auth.currentSession()
                     .queues()
                     .receive(
                             QueueMessages.request(request, ClientAddress.ofCurrentCall()),
@@ -146,7 +146,7 @@ public final class QueueCalls {
     }
 
     private void list(ListQueuedMessagesRequest request, StreamObserver<ListQueuedMessagesResponse> caller) {
-        Session session = calls.ofCurrentCall();
+        Session session = auth.currentSession();
         responses.sendLarge(
                 caller,
                 () -> session.queues()
@@ -155,14 +155,14 @@ public final class QueueCalls {
                 BacklogMessages::toProto);
     }
 
-    private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest asked) {
+    private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest request) {
         return session.queues()
                 .edit(
-                        asked.getTopic(),
-                        asked.getConsumerGroup(),
-                        new MessagePlace(asked.getPartition(), asked.getOffset()),
-                        asked.hasPayload() ? Optional.of(asked.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
-                        RecordMessages.headers(asked.getHeadersMap()),
+                        request.getTopic(),
+                        request.getConsumerGroup(),
+                        new MessagePlace(request.getPartition(), request.getOffset()),
+                        request.hasPayload() ? Optional.of(request.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
+                        RecordMessages.headers(request.getHeadersMap()),
                         Set.of());
     }
 }

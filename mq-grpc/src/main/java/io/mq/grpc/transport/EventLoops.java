@@ -72,7 +72,7 @@ public record EventLoops(
     }
 
     /** Returns the current thread's event loop, or any worker loop if the thread is not an event loop. */
-    public EventLoop near() {
+    public EventLoop currentOrNext() {
         return current() instanceof EventLoop loop ? loop : workers.next();
     }
 

@@ -15,7 +15,7 @@ public final class OpenStreams<S extends OpenStreams.Stream> {
     private final Map<Object, S> streams = new ConcurrentHashMap<>();
 
     /** The error with which new streams are ended. Null until the shutdown begins. */
-    private volatile BrokerException closedFor;
+    private volatile BrokerException closeReason;
 
     /** A long-lived call. */
     public interface Stream {
@@ -37,7 +37,7 @@ public final class OpenStreams<S extends OpenStreams.Stream> {
         T opened = opener.apply(() -> streams.remove(key));
         streams.put(key, opened);
         opened.begin();
-        BrokerException reason = closedFor;
+        BrokerException reason = closeReason;
         if (reason != null) {
             opened.endLater(reason);
         }
@@ -51,7 +51,7 @@ public final class OpenStreams<S extends OpenStreams.Stream> {
      */
     public void endAll(String advice) {
         BrokerException reason = BrokerException.shuttingDown(advice);
-        closedFor = reason;
+        closeReason = reason;
         endAll(reason);
     }
 

@@ -31,7 +31,7 @@ import javax.net.ssl.SSLException;
 public final class TlsDetection implements ProtocolNegotiator {
 
     /** How long a new connection may take to send its first byte. The TLS handshake then has an equal timeout. */
-    private static final long SILENCE_SECONDS_MAX = 10;
+    private static final long FIRST_BYTE_TIMEOUT_SECONDS = 10;
 
     private final ProtocolNegotiator tls;
     private final ProtocolNegotiator plain;
@@ -46,7 +46,7 @@ public final class TlsDetection implements ProtocolNegotiator {
             return InternalProtocolNegotiators.serverPlaintext();
         }
         ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(context(server.get()));
-        return server.get().takesPlain() ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext()) : tls;
+        return server.get().acceptsPlaintext() ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext()) : tls;
     }
 
     private static SslContext context(ServerTls server) {
@@ -67,7 +67,7 @@ public final class TlsDetection implements ProtocolNegotiator {
         return new DelegatingSslContext(built(GrpcSslContexts.configure(builder, SslProvider.JDK))) {
             @Override
             protected void initEngine(SSLEngine engine) {
-                engine.setSSLParameters(NodeDialing.asking(engine.getSSLParameters()));
+                engine.setSSLParameters(NodeDialing.withNodeServerName(engine.getSSLParameters()));
             }
         };
     }
@@ -116,7 +116,7 @@ public final class TlsDetection implements ProtocolNegotiator {
                             () -> {
                                 var unused = context.close();
                             },
-                            SILENCE_SECONDS_MAX,
+                            FIRST_BYTE_TIMEOUT_SECONDS,
                             TimeUnit.SECONDS);
         }
 

@@ -62,20 +62,20 @@ public final class GroupMessages {
         return response.build();
     }
 
-    public static GroupSettings.Change change(io.mq.proto.GroupSettings asked) {
+    public static GroupSettings.Change change(io.mq.proto.GroupSettings requested) {
         return new GroupSettings.Change(
-                given(asked.getAckModeValue() != 0, asked.getAckMode())
+                given(requested.getAckModeValue() != 0, requested.getAckMode())
                         .map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
-                given(asked.hasFilter(), asked.getFilter()),
-                Times.optional("lease", asked.hasLease(), asked.getLease()),
-                given(asked.hasPrefetch(), asked.getPrefetch()),
-                given(asked.hasMaxAttempts(), asked.getMaxAttempts()),
-                Times.optional("backoff", asked.hasBackoff(), asked.getBackoff()),
-                Times.optional("backoff_max", asked.hasBackoffMax(), asked.getBackoffMax()),
-                given(asked.getAfterLastAttemptValue() != 0, asked.getAfterLastAttempt())
+                given(requested.hasFilter(), requested.getFilter()),
+                Times.optional("lease", requested.hasLease(), requested.getLease()),
+                given(requested.hasPrefetch(), requested.getPrefetch()),
+                given(requested.hasMaxAttempts(), requested.getMaxAttempts()),
+                Times.optional("backoff", requested.hasBackoff(), requested.getBackoff()),
+                Times.optional("backoff_max", requested.hasBackoffMax(), requested.getBackoffMax()),
+                given(requested.getAfterLastAttemptValue() != 0, requested.getAfterLastAttempt())
                         .map(then -> QueueMessages.constant(
                                 "after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())),
-                given(asked.hasBrakePercent(), asked.getBrakePercent()));
+                given(requested.hasBrakePercent(), requested.getBrakePercent()));
     }
 
     private static <T> Optional<T> given(boolean isSet, T value) {

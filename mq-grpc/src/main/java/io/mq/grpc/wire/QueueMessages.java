@@ -76,42 +76,42 @@ public final class QueueMessages {
     }
 
     public static CompletableFuture<SettleResponse> settle(
-            Session session, String topic, String group, List<io.mq.proto.Settlement> asked, Executor loop) {
-        Bounds.require("settlements", asked.size(), 0, Settlement.PER_CALL_MAX);
-        List<Settlement> understood = new ArrayList<>(asked.size());
-        Settlement.Result[] results = new Settlement.Result[asked.size()];
+            Session session, String topic, String group, List<io.mq.proto.Settlement> requested, Executor loop) {
+        Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
+        List<Settlement> valid = new ArrayList<>(requested.size());
+        Settlement.Result[] results = new Settlement.Result[requested.size()];
         for (int i = 0; i < results.length; i++) {
             try {
-                understood.add(settlement(asked.get(i)));
+                valid.add(settlement(requested.get(i)));
             } catch (BrokerException e) {
                 results[i] = Settlement.Result.of(e);
             }
         }
         return session.queues()
-                .settle(topic, group, understood)
+                .settle(topic, group, valid)
                 .thenApplyAsync(
                         settled -> {
                             Iterator<Settlement.Result> next = settled.iterator();
                             Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
-                            return toProto(asked, Arrays.asList(results));
+                            return toProto(requested, Arrays.asList(results));
                         },
                         loop);
     }
 
-    private static Settlement settlement(io.mq.proto.Settlement asked) {
+    private static Settlement settlement(io.mq.proto.Settlement requested) {
         return new Settlement(
-                asked.getToken(),
-                constant("action", asked.getAction(), Settlement.Action.values()),
-                Times.optional("delay", asked.hasDelay(), asked.getDelay()),
-                asked.getReason());
+                requested.getToken(),
+                constant("action", requested.getAction(), Settlement.Action.values()),
+                Times.optional("delay", requested.hasDelay(), requested.getDelay()),
+                requested.getReason());
     }
 
-    private static SettleResponse toProto(List<io.mq.proto.Settlement> asked, List<Settlement.Result> results) {
+    private static SettleResponse toProto(List<io.mq.proto.Settlement> requested, List<Settlement.Result> results) {
         SettleResponse.Builder response = SettleResponse.newBuilder();
         for (int i = 0; i < results.size(); i++) {
             SettleResult.Builder result = SettleResult.newBuilder()
-                    .setToken(asked.get(i).getToken())
-                    .setActionValue(asked.get(i).getActionValue());
+                    .setToken(requested.get(i).getToken())
+                    .setActionValue(requested.get(i).getActionValue());
             results.get(i).state().ifPresent(state -> result.setState(DeliveryState.valueOf(state.name())));
             results.get(i).failure().map(StatusMapping::toFailed).ifPresent(result::setFailed);
             response.addResults(result);

@@ -48,7 +48,7 @@ public final class RawBytes implements Marshaller<InputStream> {
     }
 
     /** Copies a message to the heap, so that it can be read after the callback that delivered it has returned. */
-    public static InputStream kept(InputStream message) {
+    public static InputStream buffered(InputStream message) {
         try {
             return new Decompressed(message.readAllBytes());
         } catch (IOException e) {
@@ -56,7 +56,7 @@ public final class RawBytes implements Marshaller<InputStream> {
         }
     }
 
-    /** Returns the bytes of a message from {@link #kept}, without consuming the stream. */
+    /** Returns the bytes of a message from {@link #buffered}, without consuming the stream. */
     public static byte[] peek(InputStream kept) {
         return ((Decompressed) kept).content;
     }

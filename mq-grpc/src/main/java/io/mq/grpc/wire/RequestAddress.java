@@ -112,7 +112,7 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
     }
 
     /** Returns whether calls of this method are routed by their first request. */
-    public static boolean isIn(String method) {
+    public static boolean isRoutedByRequest(String method) {
         return BY_METHOD.containsKey(method);
     }
 

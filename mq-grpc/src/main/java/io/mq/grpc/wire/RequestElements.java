@@ -37,7 +37,7 @@ public final class RequestElements {
      * @param request must support {@link InputStream#mark}; it is reset to its start after the check
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the request has too many elements
      */
-    static void requireFew(Descriptor type, InputStream request) throws IOException {
+    static void requireWithinLimit(Descriptor type, InputStream request) throws IOException {
         request.mark(Integer.MAX_VALUE);
         try {
             new RequestElements(request).count(type);

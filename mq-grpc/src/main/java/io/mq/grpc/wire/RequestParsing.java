@@ -70,25 +70,25 @@ public final class RequestParsing {
                 }
                 return method.parseRequest(stream);
             } catch (IOException e) {
-                return new Unreadable(noMessage(new InvalidProtocolBufferException(e), stream));
+                return new Unreadable(parseError(new InvalidProtocolBufferException(e), stream));
             } catch (BrokerException e) {
                 return new Unreadable(StatusMapping.toException(e));
             } catch (StatusRuntimeException e) {
                 return new Unreadable(
-                        e.getCause() instanceof InvalidProtocolBufferException why ? noMessage(why, stream) : e);
+                        e.getCause() instanceof InvalidProtocolBufferException why ? parseError(why, stream) : e);
             }
         }
 
         private static InputStream checked(Message prototype, InputStream received) throws IOException {
             InputStream request = RawBytes.ofKnownLength(received);
             if (request.available() > RequestElements.UNCOUNTED_BYTES_MAX) {
-                request = request.markSupported() ? request : RawBytes.kept(request);
-                RequestElements.requireFew(prototype.getDescriptorForType(), request);
+                request = request.markSupported() ? request : RawBytes.buffered(request);
+                RequestElements.requireWithinLimit(prototype.getDescriptorForType(), request);
             }
             return request;
         }
 
-        private StatusRuntimeException noMessage(InvalidProtocolBufferException why, InputStream stream) {
+        private StatusRuntimeException parseError(InvalidProtocolBufferException why, InputStream stream) {
             Optional<String> text = notUtf8(stream);
             return StatusMapping.toException(BrokerException.of(
                     Reason.INVALID_FIELD,

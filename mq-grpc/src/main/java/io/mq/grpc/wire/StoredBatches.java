@@ -20,15 +20,15 @@ import java.util.List;
  */
 public final class StoredBatches extends InputStream implements KnownLength, Drainable {
 
-    private final byte[] before;
+    private final byte[] prefix;
     private final ByteBuffer batches;
-    private final byte[] behind;
+    private final byte[] suffix;
     private InputStream content;
 
-    private StoredBatches(byte[] before, ByteBuffer batches, byte[] behind) {
-        this.before = before;
+    private StoredBatches(byte[] prefix, ByteBuffer batches, byte[] suffix) {
+        this.prefix = prefix;
         this.batches = batches;
-        this.behind = behind;
+        this.suffix = suffix;
     }
 
     /** Writes the protobuf fields that accompany the batches. */
@@ -37,18 +37,18 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
     }
 
     /** Returns a top-level message with the batches followed by the given fields. */
-    public static StoredBatches message(ByteBuffer batches, Fields behind) {
-        return new StoredBatches(new byte[0], batches, encode(behind));
+    public static StoredBatches message(ByteBuffer batches, Fields suffix) {
+        return new StoredBatches(new byte[0], batches, encode(suffix));
     }
 
     /** Like {@code message}, but nests the result in an outer protobuf message, as the field with the given number. */
-    static StoredBatches field(int number, ByteBuffer batches, Fields behind) {
-        byte[] rest = encode(behind);
-        byte[] before = encode(out -> {
+    static StoredBatches field(int number, ByteBuffer batches, Fields suffix) {
+        byte[] rest = encode(suffix);
+        byte[] prefix = encode(out -> {
             out.writeTag(number, 2);
             out.writeUInt32NoTag(batches.remaining() + rest.length);
         });
-        return new StoredBatches(before, batches, rest);
+        return new StoredBatches(prefix, batches, rest);
     }
 
     private static byte[] encode(Fields fields) {
@@ -66,15 +66,15 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
     @Override
     public int drainTo(OutputStream target) throws IOException {
         int size = available();
-        target.write(before);
+        target.write(prefix);
         target.write(batches.array(), batches.arrayOffset() + batches.position(), batches.remaining());
-        target.write(behind);
+        target.write(suffix);
         return size;
     }
 
     @Override
     public int available() {
-        return before.length + batches.remaining() + behind.length;
+        return prefix.length + batches.remaining() + suffix.length;
     }
 
     @Override
@@ -91,10 +91,10 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
     private InputStream content() {
         if (content == null) {
             content = new SequenceInputStream(Collections.enumeration(List.of(
-                    new ByteArrayInputStream(before),
+                    new ByteArrayInputStream(prefix),
                     new ByteArrayInputStream(
                             batches.array(), batches.arrayOffset() + batches.position(), batches.remaining()),
-                    new ByteArrayInputStream(behind))));
+                    new ByteArrayInputStream(suffix))));
         }
         return content;
     }

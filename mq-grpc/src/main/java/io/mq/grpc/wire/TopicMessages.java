@@ -18,7 +18,7 @@ public final class TopicMessages {
     private TopicMessages() {}
 
     public static TopicConfig config(io.mq.proto.TopicConfig config) {
-        return TopicConfig.asked(
+        return TopicConfig.fromRequest(
                         Times.optional("config.retention", config.hasRetention(), config.getRetention()),
                         config.hasRetentionBytes() ? OptionalLong.of(config.getRetentionBytes()) : OptionalLong.empty(),
                         config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),

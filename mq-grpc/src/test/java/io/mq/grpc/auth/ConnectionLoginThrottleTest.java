@@ -10,40 +10,40 @@ import org.junit.jupiter.api.Test;
 class ConnectionLoginThrottleTest {
 
     private final EmbeddedChannel socket = new EmbeddedChannel();
-    private final ConnectionLoginThrottle watch = new ConnectionLoginThrottle(socket);
+    private final ConnectionLoginThrottle throttle = new ConnectionLoginThrottle(socket);
 
-    private void guess() {
-        IntStream.range(0, ConnectionLoginThrottle.FAILED_LOGINS_MAX).forEach(i -> watch.refused("guess " + i));
+    private void failManyLogins() {
+        IntStream.range(0, ConnectionLoginThrottle.FAILED_LOGINS_MAX).forEach(i -> throttle.loginFailed("guess " + i));
     }
 
-    private void letTheSilencePass() {
-        socket.advanceTimeBy(ConnectionLoginThrottle.SILENCE.toNanos(), TimeUnit.NANOSECONDS);
+    private void advancePastCloseDelay() {
+        socket.advanceTimeBy(ConnectionLoginThrottle.CLOSE_DELAY.toNanos(), TimeUnit.NANOSECONDS);
         socket.runScheduledPendingTasks();
     }
 
     @Test
     void connectionWithManyFailedLoginsIsPausedThenClosed() {
-        guess();
+        failManyLogins();
         assertThat(socket.config().isAutoRead()).isFalse();
         assertThat(socket.isOpen()).isTrue();
 
-        letTheSilencePass();
+        advancePastCloseDelay();
         assertThat(socket.isOpen()).isFalse();
     }
 
     @Test
     void repeatingOneWrongPasswordIsNotThrottled() {
-        IntStream.range(0, 1_000).forEach(i -> watch.refused("outdated"));
+        IntStream.range(0, 1_000).forEach(i -> throttle.loginFailed("outdated"));
 
         assertThat(socket.config().isAutoRead()).isTrue();
     }
 
     @Test
     void connectionWithSuccessfulLoginIsNotThrottled() {
-        guess();
-        watch.served();
-        guess();
-        letTheSilencePass();
+        failManyLogins();
+        throttle.loginSucceeded();
+        failManyLogins();
+        advancePastCloseDelay();
 
         assertThat(socket.config().isAutoRead()).isTrue();
         assertThat(socket.isOpen()).isTrue();

@@ -32,15 +32,15 @@ class DelayedRejectionsTest {
     @Test
     void rejectionsAreDelayedWhileThereIsCapacity() {
         socket.freezeTime();
-        for (int i = 0; i <= DelayedRejections.HELD_MAX; i++) {
+        for (int i = 0; i <= DelayedRejections.DELAYED_CALLS_MAX; i++) {
             refuse(busy);
         }
         assertThat(ended).isOne();
 
-        socket.advanceTimeBy(DelayedRejections.HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        socket.advanceTimeBy(DelayedRejections.DELAY_MAX.toNanos(), TimeUnit.NANOSECONDS);
         socket.runScheduledPendingTasks();
         refuse(busy);
 
-        assertThat(ended).isEqualTo(DelayedRejections.HELD_MAX + 1);
+        assertThat(ended).isEqualTo(DelayedRejections.DELAYED_CALLS_MAX + 1);
     }
 }

@@ -29,7 +29,7 @@ class LargeSendBudgetTest {
 
     private LargeSendBudget.SendReservation sending(String name, int bytes) {
         LargeSendBudget.SendReservation reservation = reservation(name);
-        assertThat(reservation.enter(bytes)).isTrue();
+        assertThat(reservation.tryReserve(bytes)).isTrue();
         reservation.sending();
         return reservation;
     }
@@ -45,8 +45,8 @@ class LargeSendBudgetTest {
         LargeSendBudget.SendReservation first = reservation("first");
         LargeSendBudget.SendReservation second = reservation("second");
 
-        assertThat(first.enter(60)).isFalse();
-        assertThat(second.enter(10))
+        assertThat(first.tryReserve(60)).isFalse();
+        assertThat(second.tryReserve(10))
                 .as("a small message queued behind a large message")
                 .isFalse();
         assertThat(first.isWaiting()).isTrue();
@@ -54,8 +54,8 @@ class LargeSendBudgetTest {
         holder.leave();
         assertThat(events).containsExactly("first admitted", "second admitted");
         assertThat(first.isWaiting()).isFalse();
-        assertThat(first.enter(60)).as("the granted reservation").isTrue();
-        assertThat(reservation("third").enter(31)).isFalse();
+        assertThat(first.tryReserve(60)).as("the granted reservation").isTrue();
+        assertThat(reservation("third").tryReserve(31)).isFalse();
     }
 
     @Test
@@ -63,9 +63,9 @@ class LargeSendBudgetTest {
         LargeSendBudget.SendReservation holder = sending("holder", MAX);
         LargeSendBudget.Connection busy = budget.connection();
         for (int i = 0; i < 3; i++) {
-            assertThat(reservation(busy, "busy " + i).enter(10)).isFalse();
+            assertThat(reservation(busy, "busy " + i).tryReserve(10)).isFalse();
         }
-        assertThat(reservation("other").enter(10)).isFalse();
+        assertThat(reservation("other").tryReserve(10)).isFalse();
 
         holder.leave();
         assertThat(events).containsExactly("busy 0 admitted", "other admitted", "busy 1 admitted", "busy 2 admitted");
@@ -75,11 +75,11 @@ class LargeSendBudgetTest {
     void stalledConnectionIsDemotedTemporarily() {
         LargeSendBudget.Connection stalled = budget.connection();
         LargeSendBudget.SendReservation stuck = reservation(stalled, "stuck");
-        assertThat(stuck.enter(MAX)).isTrue();
+        assertThat(stuck.tryReserve(MAX)).isTrue();
         stuck.sending();
-        assertThat(reservation(stalled, "sibling").enter(MAX)).isFalse();
+        assertThat(reservation(stalled, "sibling").tryReserve(MAX)).isFalse();
         LargeSendBudget.SendReservation healthy = reservation("healthy");
-        assertThat(healthy.enter(MAX)).isFalse();
+        assertThat(healthy.tryReserve(MAX)).isFalse();
 
         pass(LargeSendBudget.STUCK_MAX);
         stuck.end();
@@ -88,7 +88,7 @@ class LargeSendBudgetTest {
         nanos.addAndGet(LargeSendBudget.DEMOTION.toNanos());
         healthy.sending();
         pass(Duration.ZERO);
-        assertThat(reservation("later").enter(MAX)).isFalse();
+        assertThat(reservation("later").tryReserve(MAX)).isFalse();
         healthy.leave();
         assertThat(events).containsExactly("stuck ended", "healthy admitted", "sibling admitted");
     }
@@ -97,11 +97,11 @@ class LargeSendBudgetTest {
     void messageLargerThanTheBudgetIsSentAlone() {
         LargeSendBudget.SendReservation small = sending("small", 1);
         LargeSendBudget.SendReservation large = reservation("large");
-        assertThat(large.enter(3 * MAX)).isFalse();
+        assertThat(large.tryReserve(3 * MAX)).isFalse();
 
         small.leave();
         assertThat(events).containsExactly("large admitted");
-        assertThat(small.enter(1)).isFalse();
+        assertThat(small.tryReserve(1)).isFalse();
 
         large.leave();
         assertThat(events).containsExactly("large admitted", "small admitted");
@@ -111,11 +111,11 @@ class LargeSendBudgetTest {
     void callWaitsAgainIfMessageExceedsItsReservation() {
         LargeSendBudget.SendReservation holder = sending("holder", 60);
         LargeSendBudget.SendReservation other = reservation("other");
-        assertThat(other.enter(50)).isFalse();
+        assertThat(other.tryReserve(50)).isFalse();
         holder.leave();
         LargeSendBudget.SendReservation second = sending("second", 50);
 
-        assertThat(other.enter(51)).isFalse();
+        assertThat(other.tryReserve(51)).isFalse();
         second.leave();
         assertThat(events).containsExactly("other admitted", "other admitted");
     }
@@ -125,14 +125,14 @@ class LargeSendBudgetTest {
         LargeSendBudget.SendReservation holder = sending("holder", MAX);
         LargeSendBudget.SendReservation gone = reservation("gone");
         LargeSendBudget.SendReservation next = reservation("next");
-        assertThat(gone.enter(1)).isFalse();
-        assertThat(next.enter(MAX)).isFalse();
+        assertThat(gone.tryReserve(1)).isFalse();
+        assertThat(next.tryReserve(MAX)).isFalse();
 
         gone.end();
         holder.end();
         holder.end();
         assertThat(events).containsExactly("next admitted");
-        assertThat(gone.enter(1)).isFalse();
+        assertThat(gone.tryReserve(1)).isFalse();
         assertThat(gone.isWaiting()).isFalse();
     }
 
@@ -144,8 +144,8 @@ class LargeSendBudgetTest {
         assertThat(events).as("while nobody waits").isEmpty();
 
         LargeSendBudget.SendReservation waiting = reservation("waiting");
-        slow.moved();
-        assertThat(waiting.enter(50)).isFalse();
+        slow.recordProgress();
+        assertThat(waiting.tryReserve(50)).isFalse();
         budget.endStuck();
         budget.endStuck();
         assertThat(events).containsExactly("stuck ended");
@@ -159,7 +159,7 @@ class LargeSendBudgetTest {
         for (int i = 0; i < 10; i++) {
             sending("holder " + i, 10);
         }
-        assertThat(reservation("waiting").enter(20)).isFalse();
+        assertThat(reservation("waiting").tryReserve(20)).isFalse();
         pass(LargeSendBudget.STUCK_MAX);
         pass(LargeSendBudget.STUCK_MAX);
 
@@ -170,7 +170,7 @@ class LargeSendBudgetTest {
     void stallTimeoutShrinksWhenManyCallsWait() {
         sending("holder", MAX);
         for (int i = 0; i < 10; i++) {
-            assertThat(reservation("waiting").enter(MAX)).isFalse();
+            assertThat(reservation("waiting").tryReserve(MAX)).isFalse();
         }
         pass(LargeSendBudget.STUCK_MIN);
 
@@ -179,8 +179,8 @@ class LargeSendBudgetTest {
 
     @Test
     void unusedReservationIsReassignedWithoutEndingACall() {
-        assertThat(reservation("idle").enter(MAX)).isTrue();
-        assertThat(reservation("waiting").enter(MAX)).isFalse();
+        assertThat(reservation("idle").tryReserve(MAX)).isTrue();
+        assertThat(reservation("waiting").tryReserve(MAX)).isFalse();
         pass(LargeSendBudget.STUCK_MAX);
 
         assertThat(events).containsExactly("waiting admitted");

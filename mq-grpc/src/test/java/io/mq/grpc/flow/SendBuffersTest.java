@@ -69,7 +69,7 @@ class SendBuffersTest {
         memory.release(memory.limit() / 2);
 
         call.sendMessage(ConsumeResponse.getDefaultInstance());
-        assertThat(stream.threshold).isEqualTo(SendBuffers.SHORT_READY_BYTES);
+        assertThat(stream.threshold).isEqualTo(SendBuffers.LOW_MEMORY_READY_BYTES);
 
         stream.isReady = true;
         call.sendMessage(ConsumeResponse.getDefaultInstance());

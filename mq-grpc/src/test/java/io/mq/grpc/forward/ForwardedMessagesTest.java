@@ -33,7 +33,7 @@ class ForwardedMessagesTest {
         }
 
         @Override
-        void ask() {
+        void requestNext() {
             asked.incrementAndGet();
         }
 
@@ -47,27 +47,27 @@ class ForwardedMessagesTest {
 
     @Test
     void nextMessageIsRequestedOnlyWhenReceiverIsReady() {
-        direction.flow();
-        direction.flow();
+        direction.requestIfReady();
+        direction.requestIfReady();
         assertThat(direction.asked).hasValue(1);
         direction.isReady.set(false);
 
-        assertThat(direction.handOver(MESSAGE, 10)).isTrue();
+        assertThat(direction.tryForward(MESSAGE, 10)).isTrue();
         assertThat(direction.asked).hasValue(1);
 
         direction.isReady.set(true);
-        direction.flow();
+        direction.requestIfReady();
         assertThat(direction.asked).hasValue(2);
     }
 
     @Test
     void readingPausesUntilOtherCallsReleaseMemory() {
         Direction slow = new Direction();
-        slow.flow();
+        slow.requestIfReady();
         slow.isReady.set(false);
-        assertThat(slow.handOver(MESSAGE, 100)).isTrue();
+        assertThat(slow.tryForward(MESSAGE, 100)).isTrue();
 
-        direction.flow();
+        direction.requestIfReady();
         assertThat(direction.asked).hasValue(0);
 
         slow.release();
@@ -77,19 +77,19 @@ class ForwardedMessagesTest {
     @Test
     void messageIsNotForwardedWhenBudgetIsExhausted() {
         direction.isReady.set(false);
-        assertThat(direction.handOver(MESSAGE, 300)).as("the only message").isTrue();
+        assertThat(direction.tryForward(MESSAGE, 300)).as("the only message").isTrue();
 
-        assertThat(direction.handOver(MESSAGE, 1)).isFalse();
+        assertThat(direction.tryForward(MESSAGE, 1)).isFalse();
         assertThat(direction.sent).hasValue(1);
 
         direction.release();
-        assertThat(direction.handOver(MESSAGE, 1)).isTrue();
+        assertThat(direction.tryForward(MESSAGE, 1)).isTrue();
     }
 
     @Test
     void noMessageIsRequestedAfterStop() {
         direction.stop();
-        direction.flow();
+        direction.requestIfReady();
         assertThat(direction.asked).hasValue(0);
     }
 }

@@ -6,36 +6,36 @@ import org.junit.jupiter.api.Test;
 
 class InFlightFrameLimitTest {
 
-    private final InFlightFrameLimit shares = new InFlightFrameLimit();
+    private final InFlightFrameLimit limit = new InFlightFrameLimit();
 
     private void begin(int streams) {
         for (int i = 0; i < streams; i++) {
-            shares.began();
+            limit.began();
         }
     }
 
     @Test
     void singleStreamGetsMaximumLimit() {
-        assertThat(shares.each()).isEqualTo(InFlightFrameLimit.MAX);
+        assertThat(limit.perStream()).isEqualTo(InFlightFrameLimit.MAX);
         begin(1);
-        assertThat(shares.each()).isEqualTo(InFlightFrameLimit.MAX);
+        assertThat(limit.perStream()).isEqualTo(InFlightFrameLimit.MAX);
     }
 
     @Test
     void limitIsDividedAmongBusyStreams() {
         begin(8);
-        assertThat(shares.each()).isEqualTo(128);
+        assertThat(limit.perStream()).isEqualTo(128);
         begin(10_000);
-        assertThat(shares.each()).isEqualTo(InFlightFrameLimit.MIN);
+        assertThat(limit.perStream()).isEqualTo(InFlightFrameLimit.MIN);
     }
 
     @Test
     void limitRisesWhenStreamsBecomeIdle() {
         begin(8);
-        shares.ended();
-        shares.ended();
-        shares.ended();
-        shares.ended();
-        assertThat(shares.each()).isEqualTo(256);
+        limit.ended();
+        limit.ended();
+        limit.ended();
+        limit.ended();
+        assertThat(limit.perStream()).isEqualTo(256);
     }
 }

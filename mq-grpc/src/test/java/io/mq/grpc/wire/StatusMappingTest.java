@@ -84,21 +84,21 @@ class StatusMappingTest {
                 .hasMetadata("topic", "orders")
                 .hasMetadata("end", "7")
                 .hasText("what, and what next")
-                .doesNotAdviseToRetry();
+                .hasNoRetryInfo();
     }
 
     @Test
     void retryAfterBecomesRetryInfo() {
         assertThatEnd(StatusMapping.toException(
                         BrokerException.of(Reason.BROKER_BUSY, "wait").retryAfter(Duration.ofMillis(1500))))
-                .saysWhenToRetry();
+                .hasRetryInfo();
     }
 
     @Test
     void fieldBecomesBadRequest() {
         assertThatEnd(StatusMapping.toException(
                         BrokerException.of(Reason.INVALID_FIELD, "wrong", Map.of("field", "config.retention"))))
-                .names("config.retention");
+                .hasFieldViolation("config.retention");
     }
 
     @Test

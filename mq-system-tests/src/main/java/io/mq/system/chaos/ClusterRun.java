@@ -64,7 +64,7 @@ public final class ClusterRun {
      * The number of messages that must be acknowledged and delivered before the next fault, to show that the cluster
      * works. The fault follows after a further random delay.
      */
-    private static final int SETTLED_MESSAGES = 10;
+    private static final int MESSAGES_BEFORE_FAULT = 10;
 
     private static final int SETTLE_MILLIS_MIN = 300;
     private static final int SETTLE_MILLIS_MAX = 1500;
@@ -92,7 +92,7 @@ public final class ClusterRun {
     private static final int FULL_CHECK_ROUNDS = 50;
 
     /** The run fails if a node's log contains one of these texts. No injected fault should cause them. */
-    private static final List<String> NEVER = List.of("Stored messages are damaged", "OutOfMemoryError");
+    private static final List<String> FORBIDDEN_LOG_TEXTS = List.of("Stored messages are damaged", "OutOfMemoryError");
 
     private final Path directory;
     private final int rounds;
@@ -270,7 +270,7 @@ public final class ClusterRun {
         Gaps.Gap gap;
         try (FailoverClients clients = new FailoverClients(cluster.login())) {
             startClients(cluster, fault, clients);
-            awaitAcknowledged(cluster, SETTLED_MESSAGES, "before the fault");
+            awaitAcknowledged(cluster, MESSAGES_BEFORE_FAULT, "before the fault");
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -346,11 +346,11 @@ public final class ClusterRun {
         List<GapClock> clocks = clocks();
         // An interruption is recorded only when it ends, so wait until each client gets its next acknowledgement or
         // message.
-        List<Long> before = clocks.stream().map(GapClock::moves).toList();
+        List<Long> before = clocks.stream().map(GapClock::progressCount).toList();
         await(
                 cluster,
                 () -> IntStream.range(0, clocks.size())
-                        .allMatch(i -> clocks.get(i).moves() > before.get(i)),
+                        .allMatch(i -> clocks.get(i).progressCount() > before.get(i)),
                 () -> "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
                         .formatted(fault.describe()));
         long producers = probes().stream()
@@ -387,7 +387,7 @@ public final class ClusterRun {
         clocks().forEach(GapClock::begin);
         await(
                 cluster,
-                () -> clocks().stream().allMatch(clock -> clock.moves() >= messages),
+                () -> clocks().stream().allMatch(clock -> clock.progressCount() >= messages),
                 () -> "all nodes are ready %s, but a producer or consumer has made too little progress"
                         .formatted(when));
     }
@@ -444,7 +444,7 @@ public final class ClusterRun {
     private void checkLogs(Cluster cluster) {
         for (Node node : cluster.nodes()) {
             String log = node.log();
-            List<String> found = NEVER.stream().filter(log::contains).collect(Collectors.toList());
+            List<String> found = FORBIDDEN_LOG_TEXTS.stream().filter(log::contains).collect(Collectors.toList());
             if (!found.isEmpty()) {
                 findings.lost(1, "%s has logged: %s; see its server.err".formatted(node.id(), found));
             }

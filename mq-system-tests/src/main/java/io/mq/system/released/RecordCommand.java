@@ -99,8 +99,8 @@ public final class RecordCommand {
 
     private static void remove(Node other, Node kept) throws IOException, InterruptedException {
         String request = "DELETE /api/v1/cluster/nodes/" + other.id();
-        Promises answer = RestPromises.of(kept.httpUrl(), List.of(request));
-        System.out.println(answer.lines(request));
+        Promises response = RestPromises.of(kept.httpUrl(), List.of(request));
+        System.out.println(response.lines(request));
     }
 
     private static void store(Node node, int runNumber) throws IOException, InterruptedException {

@@ -157,7 +157,7 @@ public final class ReleaseInspector {
      * cluster node prints it before a leader is elected.
      */
     private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
-        HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", answer -> answer.statusCode() == 200);
+        HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", response -> response.statusCode() == 200);
         if (health.statusCode() != 200) {
             throw new IOException("the node is not ready after %d s; /health/ready returned %d %s%n%s"
                     .formatted(WAIT_MAX.toSeconds(), health.statusCode(), health.body(), server.errors()));
@@ -170,7 +170,7 @@ public final class ReleaseInspector {
      * the release reports the missing metric.
      */
     private static String metrics(ServerProcess server) throws IOException, InterruptedException {
-        return poll(server.httpUrl() + "/metrics", answer -> answer.body().contains("mq_group_lag_seconds{"))
+        return poll(server.httpUrl() + "/metrics", response -> response.body().contains("mq_group_lag_seconds{"))
                 .body();
     }
 
@@ -181,9 +181,9 @@ public final class ReleaseInspector {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
         long end = System.nanoTime() + WAIT_MAX.toNanos();
         while (true) {
-            HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
-            if (isAwaited.test(answer) || System.nanoTime() - end > 0) {
-                return answer;
+            HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+            if (isAwaited.test(response) || System.nanoTime() - end > 0) {
+                return response;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -59,7 +59,7 @@ final class StoredData implements Closeable {
             OptionalInt.of(1 << 20),
             Optional.of(true));
 
-    private static final TopicSettings KEEPS_LITTLE = new TopicSettings(
+    private static final TopicSettings SMALL_RETENTION = new TopicSettings(
             Optional.empty(), OptionalLong.of(5L * TRIMMED_BYTES), OptionalInt.empty(), Optional.empty());
 
     private final ManagedChannel channel;
@@ -168,7 +168,7 @@ final class StoredData implements Closeable {
 
     /** Publishes more than the retention size, and waits until the start offset has advanced and is stable. */
     private void trim() throws InterruptedException {
-        long before = admin.createTopic(TRIMMED, 1, KEEPS_LITTLE)
+        long before = admin.createTopic(TRIMMED, 1, SMALL_RETENTION)
                 .join()
                 .partitions()
                 .get(0)

@@ -52,12 +52,12 @@ abstract class BackupTests extends WithNode {
     void restoredGroupResumesAtSameMessageDespiteNewOffsets(String kind) {
         run("topic create NAME --ttl 1d").ok();
         run("publish NAME expired --ttl 1ms").ok();
-        patiently().until(() -> run("message get NAME 0").status() == 1);
+        awaitWithTimeout().until(() -> run("message get NAME 0").status() == 1);
         run("publish NAME", "a\nb\nc\n").ok();
         run("consume NAME -n 1 " + kind + " NAME").ok();
         Json settings = json("group describe NAME").object("settings");
         run("backup save NAME file").ok();
-        patiently().until(() -> run("group delete NAME").status() == 0);
+        awaitWithTimeout().until(() -> run("group delete NAME").status() == 0);
 
         run("backup restore file NAME-copy --groups").ok();
 
@@ -73,7 +73,7 @@ abstract class BackupTests extends WithNode {
         run("publish NAME", "old\n").ok();
         run("consume NAME -g NAME -n 1 --exec false");
         run("topic alter NAME --retention 1ms").ok();
-        patiently().until(() -> json("topic describe NAME").number("messages") == 0);
+        awaitWithTimeout().until(() -> json("topic describe NAME").number("messages") == 0);
         run("topic alter NAME --retention 1d").ok();
         run("publish NAME", "new\n").ok();
 

@@ -50,7 +50,7 @@ final class Examples {
             String line = ID.matcher(example.group(1)).replaceAll(id -> ids.get(id.group()));
             if (line.matches("mq \\S+ list.*")) {
                 // Retry, because list commands show sampled statistics, which may be out of date.
-                WithNode.patiently().untilAsserted(() -> check(line, example.group(2)));
+                WithNode.awaitWithTimeout().untilAsserted(() -> check(line, example.group(2)));
             } else {
                 check(line, example.group(2));
             }
@@ -74,14 +74,14 @@ final class Examples {
         // The CLI prints a notice when MQ_SERVER is set, as it is in this test. Remove the notice, because the docs use
         // the default address and do not show it.
         String printed = result.output() + result.errors().replaceAll(".*\\(MQ_SERVER\\)\\.\n", "");
-        assertThat(general(printed))
+        assertThat(normalize(printed))
                 .as(line)
-                .matches(Pattern.quote(general(shown)).replace("…", "\\E.+\\Q"));
+                .matches(Pattern.quote(normalize(shown)).replace("…", "\\E.+\\Q"));
         Matcher real = ID.matcher(printed);
         ID.matcher(shown).results().filter(id -> real.find()).forEach(id -> ids.put(id.group(), real.group()));
     }
 
-    private static String general(String text) {
+    private static String normalize(String text) {
         return ID.matcher(text)
                 .replaceAll("ID")
                 .replaceAll("[\\d-]{10}T[\\d:.]+Z", "TIME")

@@ -61,7 +61,7 @@ abstract class MessageTests extends WithNode {
                 .ok();
         run("consume NAME -g NAME -n 1 --exec 'printf %s \"$MQ_KEY\" > key; exit 65'")
                 .ok();
-        patiently().until(() -> !run("dlq export NAME").ok().isEmpty());
+        awaitWithTimeout().until(() -> !run("dlq export NAME").ok().isEmpty());
 
         for (String command : List.of(
                 "consume NAME -e -f '%k %h %s'",
@@ -166,7 +166,7 @@ abstract class MessageTests extends WithNode {
         run("publish NAME other -p 0").ok();
         run("publish NAME expired -p 0 --ttl 1ms").ok();
         run("group create NAME --filter 'n = 1'").ok();
-        patiently().until(() -> run("message get NAME 2").errors().contains("has expired"));
+        awaitWithTimeout().until(() -> run("message get NAME 2").errors().contains("has expired"));
 
         assertThat(run("consume NAME -e").ok()).isEqualTo("wanted\nother\n");
         assertThat(run("consume NAME -e -g NAME").ok()).isEqualTo("wanted\n");
@@ -186,7 +186,7 @@ abstract class MessageTests extends WithNode {
                 .ok();
 
         assertThat(file("runs")).content().hasLineCount(4).contains("0t1", "1t1", "2t1", "2t2");
-        patiently()
+        awaitWithTimeout()
                 .untilAsserted(() -> assertThat(json("dlq list NAME").objects("messages"))
                         .extracting(dead -> dead.text("cause") + ", " + dead.text("reason"))
                         .containsExactlyInAnyOrder("rejected, exit status 65", "attempts_exhausted, exit status 3"));

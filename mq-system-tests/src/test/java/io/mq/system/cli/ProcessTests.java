@@ -60,8 +60,8 @@ abstract class ProcessTests extends WithNode {
     }
 
     /** Asserts the exit status of a process, and returns its standard error output. */
-    private String ends(Process process, int status) throws IOException {
-        patiently().until(() -> !process.isAlive());
+    private String awaitExit(Process process, int status) throws IOException {
+        awaitWithTimeout().until(() -> !process.isAlive());
         return new TestShell.Result(process.exitValue(), new byte[0], Files.readString(file("errors"))).failed(status);
     }
 
@@ -80,14 +80,14 @@ abstract class ProcessTests extends WithNode {
     }
 
     private void awaitIn(String path, String text) {
-        patiently().untilAsserted(() -> assertThat(file(path)).content(UTF_8).contains(text));
+        awaitWithTimeout().untilAsserted(() -> assertThat(file(path)).content(UTF_8).contains(text));
     }
 
     @Test
     void consumeExitsSilentlyOnBrokenPipe() throws IOException {
         topicWith(numbers(200_000));
 
-        assertThat(ends(bash("mq consume NAME | head -1 > out"), 141)).isEmpty();
+        assertThat(awaitExit(bash("mq consume NAME | head -1 > out"), 141)).isEmpty();
         assertThat(file("out")).hasContent("0");
     }
 
@@ -98,8 +98,8 @@ abstract class ProcessTests extends WithNode {
         unread.getInputStream().close();
         type(unread, "\n");
 
-        assertThat(ends(unread, 141)).contains("the output was closed; 0 messages acknowledged");
-        assertThat(ends(bash("mq consume NAME -g NAME-log > /dev/full"), 1)).contains("No space left");
+        assertThat(awaitExit(unread, 141)).contains("the output was closed; 0 messages acknowledged");
+        assertThat(awaitExit(bash("mq consume NAME -g NAME-log > /dev/full"), 1)).contains("No space left");
         assertThat(json("consume NAME -g NAME -n 1").number("attempt")).isOne();
         assertThat(run("consume NAME -g NAME-log -e").ok()).isEqualTo("a\n");
     }
@@ -109,11 +109,11 @@ abstract class ProcessTests extends WithNode {
         run("topic create NAME").ok();
         Process publish = bash("exec mq publish NAME");
         type(publish, "a\nb\nhalf a li");
-        patiently().until(() -> json("topic describe NAME").number("messages") == 2);
+        awaitWithTimeout().until(() -> json("topic describe NAME").number("messages") == 2);
 
         signal("INT", publish);
 
-        assertThat(ends(publish, 130))
+        assertThat(awaitExit(publish, 130))
                 .isEqualTo("mq: stopped; all messages up to line 2 were published, and no later ones\n");
         assertThat(run("consume NAME -e").ok()).isEqualTo("a\nb\n");
     }
@@ -128,14 +128,14 @@ abstract class ProcessTests extends WithNode {
 
         signal("INT", tail);
 
-        assertThat(ends(tail, 130)).isEqualTo("mq: stopped\n");
+        assertThat(awaitExit(tail, 130)).isEqualTo("mq: stopped\n");
     }
 
     @Test
     void sigtermLetsTheRunningCommandFinish() throws IOException {
         topicWith("a\n");
 
-        String errors = ends(bash("exec mq consume NAME -g NAME --exec 'kill $PPID; sleep 0.5; cat' > out"), 143);
+        String errors = awaitExit(bash("exec mq consume NAME -g NAME --exec 'kill $PPID; sleep 0.5; cat' > out"), 143);
 
         assertThat(errors).contains("stopped; 1 message acknowledged");
         assertThat(file("out")).hasContent("a");
@@ -160,7 +160,7 @@ abstract class ProcessTests extends WithNode {
         run("topic create NAME-whole").ok();
         Files.writeString(file("mq.bash"), run("completion bash").ok());
 
-        ends(
+        awaitExit(
                 bash(". mq.bash; COMP_LINE=\"mq tail --server=$MQ_SERVER NAME\"; COMP_POINT=${#COMP_LINE};"
                         + " _mq; echo \"${COMPREPLY[@]}\" > out"),
                 0);
@@ -170,9 +170,9 @@ abstract class ProcessTests extends WithNode {
 
     @Test
     void topicListUsesClassArchiveAndLoadsNoGrpcClasses() throws IOException {
-        ends(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
+        awaitExit(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
 
-        ends(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
+        awaitExit(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
 
         assertThat(file("classes"))
                 .content()
@@ -184,7 +184,7 @@ abstract class ProcessTests extends WithNode {
     void serverJarRunsCliCommands() throws IOException {
         run("topic create NAME").ok();
 
-        ends(
+        awaitExit(
                 bash("'%s' -jar '%s' topic list --names > out"
                         .formatted(JAVA, ServerOptions.in(mq.home()).jar())),
                 0);

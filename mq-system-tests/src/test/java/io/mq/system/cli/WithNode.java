@@ -59,7 +59,7 @@ abstract class WithNode {
         return IntStream.range(0, count).mapToObj(number -> number + "\n").collect(Collectors.joining());
     }
 
-    static ConditionFactory patiently() {
+    static ConditionFactory awaitWithTimeout() {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
                 .pollDelay(Duration.ZERO)

@@ -42,9 +42,9 @@ final class Api {
         return http.sendAsync(request.build(), BodyHandlers.ofString()).join();
     }
 
-    private static JsonObject succeeded(HttpResponse<String> answer) {
-        assertThat(answer.statusCode()).as("%s", answer.body()).isBetween(200, 299);
-        return JSON.fromJson(answer.body(), JsonObject.class);
+    private static JsonObject succeeded(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as("%s", response.body()).isBetween(200, 299);
+        return JSON.fromJson(response.body(), JsonObject.class);
     }
 
     JsonObject get(String target) {
@@ -86,7 +86,7 @@ final class Api {
                 .contains("deadLetter"));
     }
 
-    static JsonObject first(JsonObject answer, String list) {
-        return answer.getAsJsonArray(list).get(0).getAsJsonObject();
+    static JsonObject first(JsonObject response, String list) {
+        return response.getAsJsonArray(list).get(0).getAsJsonObject();
     }
 }

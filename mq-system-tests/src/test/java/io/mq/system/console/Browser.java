@@ -24,7 +24,7 @@ import org.openqa.selenium.logging.LogType;
 final class Browser implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path PICTURES = Path.of("target", "console");
+    private static final Path SCREENSHOTS = Path.of("target", "console");
 
     private final ChromeDriver driver = Chromium.start();
     private final String url;
@@ -93,14 +93,14 @@ final class Browser implements AutoCloseable {
     }
 
     Browser focus(String control) {
-        eventually(() -> assertThat(approach(control))
+        eventually(() -> assertThat(tabTowards(control))
                 .withFailMessage(() -> "Tab does not reach '%s' of %s in:%n%s".formatted(control, controls(), text()))
                 .isTrue());
         return this;
     }
 
     /** Moves the focus towards a control with the Tab key. Returns whether the control already had the focus. */
-    private boolean approach(String control) {
+    private boolean tabTowards(String control) {
         if (!(run("return probe.tabsTo(arguments[0])", control) instanceof Long tabs)) {
             return false;
         }
@@ -120,7 +120,7 @@ final class Browser implements AutoCloseable {
     /** Submits a dialog until it succeeds, because a cluster refuses requests during an election. */
     Browser confirm(String control) {
         eventually(() -> {
-            if (approach(control)) {
+            if (tabTowards(control)) {
                 keys(Keys.ENTER);
             }
             assertThat(run("return document.querySelector('dialog')?.innerText"))
@@ -171,7 +171,7 @@ final class Browser implements AutoCloseable {
         eventually(() -> assertThat(strings("return probe.flaws()"))
                 .as("%s at %s", name, screen)
                 .isEmpty());
-        Path picture = Files.createDirectories(PICTURES).resolve("%s-%s.png".formatted(name, screen));
+        Path picture = Files.createDirectories(SCREENSHOTS).resolve("%s-%s.png".formatted(name, screen));
         Files.write(picture, driver.getScreenshotAs(OutputType.BYTES));
         return this;
     }

@@ -92,9 +92,9 @@ class ConsoleFigures {
                 times);
     }
 
-    private static double median(List<Map<?, ?>> loads, String figure) {
+    private static double median(List<Map<?, ?>> loads, String metric) {
         return loads.stream()
-                .mapToDouble(load -> ((Number) load.get(figure)).doubleValue())
+                .mapToDouble(load -> ((Number) load.get(metric)).doubleValue())
                 .sorted()
                 .toArray()[loads.size() / 2];
     }

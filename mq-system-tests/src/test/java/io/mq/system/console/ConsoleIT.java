@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the console of a secured node in a real browser, by keyboard only. {@link ClusterWalk} covers clusters. */
+/** Tests the console of a secured node in a real browser, by keyboard only. {@link ClusterConsoleChecks} covers clusters. */
 class ConsoleIT {
 
     private static final String PASSWORD = "grüne Äpfel: 12";
@@ -50,7 +50,7 @@ class ConsoleIT {
     private static ServerProcess server;
     private static Login admin;
     private static Api api;
-    private static Api stranger;
+    private static Api anonymous;
     private static Browser browser;
 
     @BeforeAll
@@ -61,7 +61,7 @@ class ConsoleIT {
         admin = SecuredDirectory.secure(options);
         server = ServerProcess.start(options);
         api = new Api(server.httpUrl(), admin);
-        stranger = new Api(server.httpUrl(), new Login(admin.authorities(), Optional.empty(), Optional.empty()));
+        anonymous = new Api(server.httpUrl(), new Login(admin.authorities(), Optional.empty(), Optional.empty()));
         api.call("POST", "access/users", Map.of("name", "root", "password", PASSWORD, "roles", List.of("admin")));
 
         browser = new Browser(server.httpUrl());
@@ -420,7 +420,7 @@ class ConsoleIT {
     @Test
     void staticFilesUseGzipEtagsAndStrictContentSecurityPolicy() {
         HttpHeaders page =
-                stranger.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
+                anonymous.send("GET", "/", "", "Accept-Encoding", "gzip, br").headers();
         assertThat(page.firstValue("Content-Encoding")).hasValue("gzip");
         assertThat(page.firstValue("X-Content-Type-Options")).hasValue("nosniff");
         assertThat(page.firstValue("Content-Security-Policy").orElseThrow())
@@ -428,9 +428,9 @@ class ConsoleIT {
                 .doesNotContain("unsafe", "*", ":");
 
         String tag = page.firstValue("ETag").orElseThrow();
-        assertThat(stranger.send("GET", "/", "", "If-None-Match", tag).statusCode())
+        assertThat(anonymous.send("GET", "/", "", "If-None-Match", tag).statusCode())
                 .isEqualTo(304);
-        assertThat(stranger.send("GET", "/", "", "Accept-Encoding", "gzip;q=0").body())
+        assertThat(anonymous.send("GET", "/", "", "Accept-Encoding", "gzip;q=0").body())
                 .contains("<title>mq</title>");
     }
 
@@ -444,7 +444,7 @@ class ConsoleIT {
         "/api/v1/overview, 401"
     })
     void anonymousUsersGetOnlyStaticFiles(String path, int status) {
-        assertThat(stranger.send("GET", path, "").statusCode()).isEqualTo(status);
+        assertThat(anonymous.send("GET", path, "").statusCode()).isEqualTo(status);
     }
 
     @ParameterizedTest
@@ -457,9 +457,9 @@ class ConsoleIT {
         "GET, none, document, 200"
     })
     void crossSiteRequestsAreRejectedExceptNavigation(String method, String site, String destination, int status) {
-        HttpResponse<String> answer = api.send(
+        HttpResponse<String> response = api.send(
                 method, "/api/v1/topics/orders/messages", "", "Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination);
 
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     }
 }

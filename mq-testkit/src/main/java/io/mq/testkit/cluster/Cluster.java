@@ -55,7 +55,7 @@ public final class Cluster implements Closeable {
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster(network);
         try {
-            ServerOptions common = features.contains(Feature.QUICK_STARTS) ? recorded(options) : options;
+            ServerOptions common = features.contains(Feature.QUICK_STARTS) ? withClassArchive(options) : options;
             List<NodeAddress> addresses = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 addresses.add(NodeAddress.choose(i, network.host(i)));
@@ -64,10 +64,10 @@ public final class Cluster implements Closeable {
                     ",", addresses.stream().map(NodeAddress::cluster).toList());
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions ofNode = ofNode(common, options.directory(), network.commandPrefix(i), own, seeds, count);
+                ServerOptions nodeOptions = nodeOptions(common, options.directory(), network.commandPrefix(i), own, seeds, count);
                 Optional<SmallDisk> disk =
-                        features.contains(Feature.DISKS) ? Optional.of(disk(ofNode)) : Optional.empty();
-                cluster.nodes.add(new Node(i, own, ofNode, disk));
+                        features.contains(Feature.DISKS) ? Optional.of(disk(nodeOptions)) : Optional.empty();
+                cluster.nodes.add(new Node(i, own, nodeOptions, disk));
             }
             if (features.contains(Feature.SECURITY)) {
                 cluster.secure(options.directory().resolve("authority"));
@@ -87,7 +87,7 @@ public final class Cluster implements Closeable {
         return SmallDisk.mount(options.directory().resolve("disk.image"), options.dataDirectory());
     }
 
-    private static ServerOptions ofNode(
+    private static ServerOptions nodeOptions(
             ServerOptions common, Path directory, List<String> launcher, NodeAddress own, String seeds, int count) {
         List<String> arguments = new ArrayList<>(
                 List.of("--addr", own.grpc(), "--http-addr", own.http(), "--data-dir", "data", "--node-id", own.id()));
@@ -103,7 +103,7 @@ public final class Cluster implements Closeable {
      * Records a class data sharing (CDS) archive, and returns options that use it. The recording runs a one-node
      * cluster, so that the archive includes the clustering classes.
      */
-    private static ServerOptions recorded(ServerOptions options) throws IOException, InterruptedException {
+    private static ServerOptions withClassArchive(ServerOptions options) throws IOException, InterruptedException {
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
         return ClassArchive.record(options.inDirectory(options.directory().resolve("classes"))
                 .withArguments(

@@ -21,7 +21,7 @@ public final class NamespaceNetwork implements Network {
      * The lowest value of x in the subnet 10.x.y.0/24. Both x and y are derived from the process id, so that parallel
      * runs do not collide.
      */
-    private static final int SECOND_NUMBER_FROM = 64;
+    private static final int SECOND_OCTET_MIN = 64;
 
     /**
      * The traffic control (tc) settings of a slow link. A leader under load sends more than this rate, so the packet
@@ -30,7 +30,7 @@ public final class NamespaceNetwork implements Network {
     private static final String SLOW = "tbf rate 4mbit burst 32kb latency 400ms";
 
     private final long pid = ProcessHandle.current().pid();
-    private final String subnet = "10.%d.%d".formatted(SECOND_NUMBER_FROM + pid / 256 % 64, pid % 256);
+    private final String subnet = "10.%d.%d".formatted(SECOND_OCTET_MIN + pid / 256 % 64, pid % 256);
     private final String bridge = "mqb" + pid;
     private final int nodes;
     private final AtExit cleanup = AtExit.run("network-cleanup", this::remove);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** One server of a cluster, which keeps its addresses across restarts. Not thread-safe. */
 public final class Node {
 
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     private static final int LAST_LINES = 25;
 
     private final int number;
@@ -193,7 +193,7 @@ public final class Node {
 
     private HttpResponse<String> askReadiness() throws IOException, InterruptedException {
         HttpRequest request = login.request(URI.create(httpUrl() + "/health/ready"))
-                .timeout(ANSWER_TIMEOUT)
+                .timeout(RESPONSE_TIMEOUT)
                 .build();
         return http.send(request, BodyHandlers.ofString());
     }
@@ -202,8 +202,8 @@ public final class Node {
     String describe() throws InterruptedException {
         String health;
         try {
-            HttpResponse<String> answer = askReadiness();
-            health = answer.statusCode() + " " + answer.body();
+            HttpResponse<String> response = askReadiness();
+            health = response.statusCode() + " " + response.body();
         } catch (IOException e) {
             health = "no response: " + e;
         }

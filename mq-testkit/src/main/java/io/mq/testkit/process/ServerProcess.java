@@ -32,15 +32,15 @@ public final class ServerProcess implements Closeable {
 
     private final Process process;
     private final Path errors;
-    private final CompletableFuture<Greeting> greeting;
+    private final CompletableFuture<Addresses> addresses;
 
     /** The gRPC and HTTP address that a server prints when it is ready. */
-    private record Greeting(String grpc, String http) {}
+    private record Addresses(String grpc, String http) {}
 
-    private ServerProcess(Process process, Path errors, CompletableFuture<Greeting> greeting) {
+    private ServerProcess(Process process, Path errors, CompletableFuture<Addresses> addresses) {
         this.process = process;
         this.errors = errors;
-        this.greeting = greeting;
+        this.addresses = addresses;
     }
 
     /** Launches a server without waiting for it. */
@@ -51,11 +51,11 @@ public final class ServerProcess implements Closeable {
                 .directory(options.directory().toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                 .start();
-        CompletableFuture<Greeting> greeting = new CompletableFuture<>();
-        Thread reader = new Thread(() -> read(process, greeting), "server-output");
+        CompletableFuture<Addresses> addresses = new CompletableFuture<>();
+        Thread reader = new Thread(() -> read(process, addresses), "server-output");
         reader.setDaemon(true);
         reader.start();
-        return new ServerProcess(process, errors, greeting);
+        return new ServerProcess(process, errors, addresses);
     }
 
     /** Launches a server and waits until it is ready. */
@@ -65,7 +65,7 @@ public final class ServerProcess implements Closeable {
         return server;
     }
 
-    private static void read(Process process, CompletableFuture<Greeting> greeting) {
+    private static void read(Process process, CompletableFuture<Addresses> addresses) {
         String grpc = "";
         String http = "";
         boolean isReady = false;
@@ -77,13 +77,13 @@ public final class ServerProcess implements Closeable {
                 }
                 if (isReady && line.startsWith("  REST ")) {
                     http = line.substring(6).strip();
-                    greeting.complete(new Greeting(grpc.split(", ")[0], http));
+                    addresses.complete(new Addresses(grpc.split(", ")[0], http));
                 }
             }
         } catch (IOException e) {
-            greeting.completeExceptionally(e);
+            addresses.completeExceptionally(e);
         }
-        greeting.completeExceptionally(new IOException("the server exited before it was ready"));
+        addresses.completeExceptionally(new IOException("the server exited before it was ready"));
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ServerProcess implements Closeable {
      */
     public void awaitReady() throws IOException {
         try {
-            greeting.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            addresses.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the server is not ready (%s):%n%s".formatted(e.getMessage(), errors()), e);
         } catch (InterruptedException e) {
@@ -104,12 +104,12 @@ public final class ServerProcess implements Closeable {
 
     /** Returns the gRPC address as {@code host:port}. The server must be ready. */
     public String grpcAddress() {
-        return greeting.join().grpc;
+        return addresses.join().grpc;
     }
 
     /** Returns the base URL, such as {@code http://host:port}. The server must be ready. */
     public String httpUrl() {
-        return greeting.join().http;
+        return addresses.join().http;
     }
 
     public long pid() {

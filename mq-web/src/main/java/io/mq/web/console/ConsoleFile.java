@@ -26,7 +26,7 @@ final class ConsoleFile {
      * Matches an Accept-Encoding header that allows gzip. Does not match {@code gzip;q=0}, which forbids it. Source:
      * RFC 9110, 12.5.3.
      */
-    private static final Pattern TAKES_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0[.0]*\\s*(,|$))");
+    private static final Pattern ACCEPTS_GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0[.0]*\\s*(,|$))");
 
     private final String type;
     private final byte[] plain;
@@ -64,7 +64,7 @@ final class ConsoleFile {
             return;
         }
         byte[] body = plain;
-        if (TAKES_GZIP.matcher(header(request, HttpHeaders.ACCEPT_ENCODING)).find()) {
+        if (ACCEPTS_GZIP.matcher(header(request, HttpHeaders.ACCEPT_ENCODING)).find()) {
             response.setHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
             body = compressed;
         }

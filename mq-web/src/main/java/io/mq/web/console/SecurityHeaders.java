@@ -15,13 +15,13 @@ public final class SecurityHeaders {
 
     static final String POLICY = "Content-Security-Policy";
 
-    private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
+    private static final String DENY_ALL_POLICY = "default-src 'none'; frame-ancestors 'none'";
 
     /**
      * The Content Security Policy for the console's files. Its last two directives make the browser reject all strings
      * passed to {@code innerHTML} and similar APIs, which prevents script injection.
      */
-    private static final String OWN_FILES = NOTHING
+    private static final String CONSOLE_POLICY = DENY_ALL_POLICY
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
             + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
@@ -34,7 +34,7 @@ public final class SecurityHeaders {
      * the given one.
      */
     public static HttpServletResponse applyTo(HttpServletRequest request, HttpServletResponse response) {
-        response.setHeader(POLICY, NOTHING);
+        response.setHeader(POLICY, DENY_ALL_POLICY);
         response.setHeader("X-Content-Type-Options", "nosniff");
         response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
         return request.getHeader("X-Requested-With") == null ? response : new BearerChallengeResponse(response);
@@ -50,7 +50,7 @@ public final class SecurityHeaders {
         try {
             byte[] asParsed = map.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(asParsed);
-            return OWN_FILES.formatted(Base64.getEncoder().encodeToString(hash));
+            return CONSOLE_POLICY.formatted(Base64.getEncoder().encodeToString(hash));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM must support SHA-256", e);
         }

@@ -33,7 +33,7 @@ import java.util.Set;
 public class FrontFilter extends HttpFilter {
 
     /** The HTTP methods allowed for pages, as opposed to JAX-RS resources. */
-    private static final List<String> READING = List.of("GET", "HEAD");
+    private static final List<String> READ_METHODS = List.of("GET", "HEAD");
 
     @Inject
     private HttpAuthenticator authenticator;
@@ -69,15 +69,15 @@ public class FrontFilter extends HttpFilter {
         String method = request.getMethod();
         if (method.equals("CONNECT")) {
             // Reject CONNECT here. Its body never ends, so any code that read the body would block forever.
-            answer(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
-        } else if (READING.contains(method) || RESOURCES.contains(request.getServletPath())) {
+            sendProblem(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
+        } else if (READ_METHODS.contains(method) || RESOURCES.contains(request.getServletPath())) {
             pass(readable, response, chain);
         } else if (!isPage(request)) {
-            answer(HttpServletResponse.SC_NOT_FOUND, request, response);
+            sendProblem(HttpServletResponse.SC_NOT_FOUND, request, response);
         } else {
-            response.setHeader("Allow", String.join(", ", READING) + ", OPTIONS");
+            response.setHeader("Allow", String.join(", ", READ_METHODS) + ", OPTIONS");
             if (!method.equals("OPTIONS")) {
-                answer(HttpServletResponse.SC_METHOD_NOT_ALLOWED, request, response);
+                sendProblem(HttpServletResponse.SC_METHOD_NOT_ALLOWED, request, response);
             }
         }
     }
@@ -102,7 +102,7 @@ public class FrontFilter extends HttpFilter {
         }
     }
 
-    private static void answer(int status, HttpServletRequest request, HttpServletResponse response)
+    private static void sendProblem(int status, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         Problem.ofHttp(status, request.getMethod(), request.getRequestURI()).write(response);
     }
@@ -145,7 +145,7 @@ public class FrontFilter extends HttpFilter {
                 // Fall through: a malformed media type gets the same error as a wildcard type.
             }
             throw Field.invalid(
-                    "Content-Type", "must be a media type such as application/json, found " + Field.shown(contentType));
+                    "Content-Type", "must be a media type such as application/json, found " + Field.quoted(contentType));
         }
 
         @Override

@@ -15,8 +15,8 @@ final class StatusOnlyResponse extends HttpServletResponseWrapper {
     private static final String UP = "{\"status\":\"UP\",\"checks\":[]}";
     private static final String DOWN = "{\"status\":\"DOWN\",\"checks\":[]}";
 
-    private final DiscardedBody kept = new DiscardedBody();
-    private final PrintWriter writer = new PrintWriter(kept, false, StandardCharsets.UTF_8);
+    private final DiscardedBody discardedBody = new DiscardedBody();
+    private final PrintWriter writer = new PrintWriter(discardedBody, false, StandardCharsets.UTF_8);
 
     StatusOnlyResponse(HttpServletResponse response) {
         super(response);
@@ -24,7 +24,7 @@ final class StatusOnlyResponse extends HttpServletResponseWrapper {
 
     @Override
     public ServletOutputStream getOutputStream() {
-        return kept;
+        return discardedBody;
     }
 
     @Override

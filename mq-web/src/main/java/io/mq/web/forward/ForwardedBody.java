@@ -49,9 +49,9 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
     @Override
     public CompletableFuture<ByteBuffer> next() {
-        CompletableFuture<ByteBuffer> asked = piece();
+        CompletableFuture<ByteBuffer> pending = piece();
         subscription.request(1);
-        return asked.orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return pending.orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private synchronized CompletableFuture<ByteBuffer> piece() {
@@ -82,12 +82,12 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
         ByteBuffer bytes = ByteBuffer.allocate(
                 buffers.stream().mapToInt(ByteBuffer::remaining).sum());
         buffers.forEach(bytes::put);
-        CompletableFuture<ByteBuffer> asked;
+        CompletableFuture<ByteBuffer> pending;
         synchronized (this) {
-            asked = piece;
+            pending = piece;
             piece = new CompletableFuture<>();
         }
-        asked.complete(bytes.flip());
+        pending.complete(bytes.flip());
     }
 
     @Override

@@ -96,11 +96,11 @@ public class ForwardedResource {
                 .after(leader.send(
                         new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership))
-                .thenCompose(answer -> {
-                    if (answer.body().length() < 0 || answer.body().length() > ForwardedBody.HELD_BYTES) {
+                .thenCompose(leaderResponse -> {
+                    if (leaderResponse.body().length() < 0 || leaderResponse.body().length() > ForwardedBody.HELD_BYTES) {
                         responder.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
                     }
-                    return responder.stream(head(answer, base, origin), answer.body());
+                    return responder.stream(head(leaderResponse, base, origin), leaderResponse.body());
                 });
     }
 
@@ -117,9 +117,9 @@ public class ForwardedResource {
         return headers;
     }
 
-    private static Response.ResponseBuilder head(HttpForwarder.LeaderResponse answer, URI base, RequestOrigin origin) {
-        Response.ResponseBuilder response = Response.status(answer.status());
-        answer.headers()
+    private static Response.ResponseBuilder head(HttpForwarder.LeaderResponse leaderResponse, URI base, RequestOrigin origin) {
+        Response.ResponseBuilder response = Response.status(leaderResponse.status());
+        leaderResponse.headers()
                 .forEach((name, values) -> values.forEach(value -> response.header(
                         name,
                         name.equalsIgnoreCase(HttpHeaders.LOCATION)

@@ -174,7 +174,7 @@ public final class HttpForwarder {
         try {
             sent = dialing.isPresent() && leader.takesTls()
                     ? sendEncrypted(request, leader)
-                    : client.sendAsync(onward("http://" + leader.http(), request), HttpForwarder::body);
+                    : client.sendAsync(outgoingRequest("http://" + leader.http(), request), HttpForwarder::body);
         } catch (RuntimeException e) {
             permits.release();
             throw e;
@@ -211,30 +211,30 @@ public final class HttpForwarder {
      * DNS lookup may block, so it runs on the executor.
      */
     private CompletableFuture<HttpResponse<BodySource>> sendEncrypted(Request request, NodeAddresses leader) {
-        CompletableFuture<HttpResponse<BodySource>> answer = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<BodySource>> result = new CompletableFuture<>();
         executor.execute(() -> {
             try {
                 CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
-                        onward("https://" + SocketAddresses.resolved(leader.http()), request), HttpForwarder::body);
+                        outgoingRequest("https://" + SocketAddresses.resolved(leader.http()), request), HttpForwarder::body);
                 var unusedCompletion = sent.whenCompleteAsync(
                         (response, failure) -> {
                             if (failure != null) {
-                                answer.completeExceptionally(failure);
-                            } else if (!answer.complete(response)) {
+                                result.completeExceptionally(failure);
+                            } else if (!result.complete(response)) {
                                 response.body().close();
                             }
                         },
                         executor);
-                var unusedCancellation = answer.whenComplete((response, failure) -> {
-                    if (answer.isCancelled()) {
+                var unusedCancellation = result.whenComplete((response, failure) -> {
+                    if (result.isCancelled()) {
                         sent.cancel(true);
                     }
                 });
             } catch (IOException | RuntimeException e) {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
         });
-        return answer;
+        return result;
     }
 
     private static ForwardedBody body(HttpResponse.ResponseInfo head) {
@@ -242,7 +242,7 @@ public final class HttpForwarder {
                 head.headers().firstValueAsLong("content-length").orElse(-1));
     }
 
-    private HttpRequest onward(String server, Request request) {
+    private HttpRequest outgoingRequest(String server, Request request) {
         HttpRequest.Builder onward = HttpRequest.newBuilder(URI.create(server + request.target()))
                 .timeout(TIMEOUT)
                 .method(

@@ -47,7 +47,7 @@ public final class TlsFilter extends SSLBaseFilter {
     }
 
     /** Enables TLS for new connections. */
-    public static void putInto(TCPNIOTransport transport, ServerTls tls) {
+    public static void install(TCPNIOTransport transport, ServerTls tls) {
         FilterChainBuilder chain = FilterChainBuilder.stateless();
         for (Filter filter : (FilterChain) transport.getProcessor()) {
             chain.add(filter);
@@ -124,13 +124,13 @@ public final class TlsFilter extends SSLBaseFilter {
     private NextAction withoutTls(FilterChainContext filters) {
         Connection<?> connection = filters.getConnection();
         connection.getAttributes().setAttribute(PLAIN, true);
-        if (tls.takesPlain()) {
+        if (tls.acceptsPlaintext()) {
             return filters.getInvokeAction();
         }
-        byte[] answer = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
+        byte[] response = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
                         + (NO_TLS.length() + 1) + "\r\n\r\n" + NO_TLS + "\n")
                 .getBytes(StandardCharsets.US_ASCII);
-        filters.write(Buffers.wrap(filters.getMemoryManager(), answer));
+        filters.write(Buffers.wrap(filters.getMemoryManager(), response));
         connection.closeSilently();
         return filters.getStopAction();
     }

@@ -54,7 +54,7 @@ public record Problem(
 
     /** Describes an HTTP-level error, such as an unknown path or an unsupported method or media type. */
     public static Problem ofHttp(int status, String method, String path) {
-        String place = Field.shown(path);
+        String place = Field.quoted(path);
         return ofHttp(
                 status,
                 switch (status) {

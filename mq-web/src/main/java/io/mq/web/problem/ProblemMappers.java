@@ -32,7 +32,7 @@ public final class ProblemMappers {
 
         @Override
         public Response toResponse(BrokerException e) {
-            return answer(e);
+            return problemResponse(e);
         }
     }
 
@@ -50,7 +50,7 @@ public final class ProblemMappers {
         public Response toResponse(WebApplicationException e) {
             Optional<BrokerException> refusal = refusalIn(e);
             if (refusal.isPresent()) {
-                return answer(refusal.get());
+                return problemResponse(refusal.get());
             }
             Response.StatusType status = e.getResponse().getStatusInfo();
             if (status.getFamily() == Family.SUCCESSFUL || status.getFamily() == Family.REDIRECTION) {
@@ -83,20 +83,20 @@ public final class ProblemMappers {
         public Response toResponse(Throwable e) {
             Optional<BrokerException> refusal = refusalIn(e);
             if (refusal.isPresent()) {
-                return answer(refusal.get());
+                return problemResponse(refusal.get());
             }
             if (e instanceof ProcessingException) {
-                return answer(BrokerException.of(
+                return problemResponse(BrokerException.of(
                         Reason.INVALID_FIELD,
                         "the request cannot be read: %s; see /openapi".formatted(e.getMessage()),
                         Map.of("field", "body")));
             }
             LOG.log(Level.ERROR, "A request failed unexpectedly", e);
-            return answer(BrokerException.of(Reason.INTERNAL, "internal error: " + e));
+            return problemResponse(BrokerException.of(Reason.INTERNAL, "internal error: " + e));
         }
     }
 
-    private static Response answer(BrokerException e) {
+    private static Response problemResponse(BrokerException e) {
         ResponseBuilder response = Problem.of(e).response();
         e.retryAfter().ifPresent(delay -> response.header(HttpHeaders.RETRY_AFTER, seconds(delay)));
         return response.build();

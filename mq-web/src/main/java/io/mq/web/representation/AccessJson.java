@@ -62,20 +62,20 @@ public final class AccessJson {
 
             Rights may) {
         public static Me of(Session session, Optional<String> topic, Optional<String> group) {
-            Authorizer grant = session.authorizer();
-            Caller caller = grant.caller();
+            Authorizer authorizer = session.authorizer();
+            Caller caller = authorizer.caller();
             return new Me(
                     caller.isKnown() ? caller.name() : null,
                     sorted(caller.roles()),
                     EnumNames.of(session.signIn()),
                     new Rights(
-                            allowed(grant, Resource.Kind.CLUSTER, Optional.empty()),
-                            allowed(grant, Resource.Kind.TOPIC, topic),
-                            allowed(grant, Resource.Kind.GROUP, group)));
+                            allowed(authorizer, Resource.Kind.CLUSTER, Optional.empty()),
+                            allowed(authorizer, Resource.Kind.TOPIC, topic),
+                            allowed(authorizer, Resource.Kind.GROUP, group)));
         }
 
-        private static List<String> allowed(Authorizer grant, Resource.Kind kind, Optional<String> name) {
-            return grant.operations(kind, name).stream().map(EnumNames::of).toList();
+        private static List<String> allowed(Authorizer authorizer, Resource.Kind kind, Optional<String> name) {
+            return authorizer.operations(kind, name).stream().map(EnumNames::of).toList();
         }
     }
 

@@ -24,7 +24,7 @@ public final class EnumNames {
                         "must be one of %s, found %s"
                                 .formatted(
                                         Stream.of(known).map(EnumNames::of).collect(Collectors.joining(", ")),
-                                        Field.shown(text))));
+                                        Field.quoted(text))));
     }
 
     /** Like {@link #read}, for an optional value. */

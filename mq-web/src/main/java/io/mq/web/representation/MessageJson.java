@@ -138,12 +138,12 @@ public final class MessageJson {
             String scheduleId) {
 
         public static Acknowledged of(Published published) {
-            boolean hasJoined = published.scheduleId().isEmpty();
+            boolean isAppended = published.scheduleId().isEmpty();
             return new Acknowledged(
-                    hasJoined ? published.messageId() : null,
+                    isAppended ? published.messageId() : null,
                     published.topic(),
                     published.partition().partition(),
-                    hasJoined ? published.offset() : null,
+                    isAppended ? published.offset() : null,
                     published.appendTime().toString(),
                     published.durability().name(),
                     published.scheduleId().orElse(null));

@@ -52,7 +52,7 @@ public final class TopicJson {
             if (config == null) {
                 return TopicConfig.DEFAULTS;
             }
-            return TopicConfig.asked(
+            return TopicConfig.fromRequest(
                             span("config.retention", config.retention),
                             config.retentionBytes == null
                                     ? OptionalLong.empty()

@@ -138,7 +138,7 @@ public final class WorkJson {
 
         Settlement toSettlement(String path) {
             if (token.length() > TOKEN_CHARS_MAX) {
-                throw Field.invalid(path + "token", "must be a token returned by receive, found " + Field.shown(token));
+                throw Field.invalid(path + "token", "must be a token returned by receive, found " + Field.quoted(token));
             }
             return new Settlement(
                     token,
@@ -151,9 +151,9 @@ public final class WorkJson {
     @Schema(requiredProperties = "results")
     public record Settled(List<SettleResult> results) {
 
-        public static Settled of(List<Settlement> asked, List<Settlement.Result> results) {
-            return new Settled(IntStream.range(0, asked.size())
-                    .mapToObj(i -> SettleResult.of(asked.get(i), results.get(i)))
+        public static Settled of(List<Settlement> requested, List<Settlement.Result> results) {
+            return new Settled(IntStream.range(0, requested.size())
+                    .mapToObj(i -> SettleResult.of(requested.get(i), results.get(i)))
                     .toList());
         }
     }
@@ -169,9 +169,9 @@ public final class WorkJson {
             @Schema(ref = "DeliveryState") String state,
             Problem error) {
 
-        static SettleResult of(Settlement asked, Settlement.Result result) {
+        static SettleResult of(Settlement requested, Settlement.Result result) {
             return new SettleResult(
-                    asked.token(),
+                    requested.token(),
                     result.failure().isEmpty(),
                     result.state().map(EnumNames::of).orElse(null),
                     result.failure().map(Problem::of).orElse(null));

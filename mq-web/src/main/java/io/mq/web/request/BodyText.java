@@ -54,7 +54,7 @@ final class BodyText {
             return Charset.forName(name);
         } catch (IllegalArgumentException e) {
             throw Field.invalid(
-                    "Content-Type", "has the charset %s, which is not known; send UTF-8".formatted(Field.shown(name)));
+                    "Content-Type", "has the charset %s, which is not known; send UTF-8".formatted(Field.quoted(name)));
         }
     }
 }

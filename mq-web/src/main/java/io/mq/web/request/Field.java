@@ -85,7 +85,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
     }
 
     /** Quotes and truncates client input for an error message. */
-    public static String shown(String text) {
+    public static String quoted(String text) {
         return text.length() <= SHOWN_CHARS_MAX
                 ? "'" + text + "'"
                 : "'%s…' of %d characters".formatted(text.substring(0, SHOWN_CHARS_MAX), text.length());
@@ -150,7 +150,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         throw invalid(
                 name,
                 "must be a whole number%s, found %s"
-                        .formatted(showsRange ? " from %d to %d".formatted(min, max) : "", shown(text)));
+                        .formatted(showsRange ? " from %d to %d".formatted(min, max) : "", quoted(text)));
     }
 
     private boolean parseBoolean(Form form, String text) {
@@ -160,7 +160,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         if (form != Form.NUMBER && text.equalsIgnoreCase("false")) {
             return false;
         }
-        throw invalid(name, "must be true or false, found " + shown(text));
+        throw invalid(name, "must be true or false, found " + quoted(text));
     }
 
     private Duration duration(String text) {
@@ -183,12 +183,12 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         if (text.endsWith("M")) {
             // Reject the ambiguous unit "M". If a user who wants six months of retention got six minutes, data would be
             // lost.
-            throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(shown(text)));
+            throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(quoted(text)));
         }
         try {
             return DurationText.parse(text);
         } catch (IllegalArgumentException e) {
-            throw invalid(name, "%s %s".formatted(shown(text), e.getMessage()));
+            throw invalid(name, "%s %s".formatted(quoted(text), e.getMessage()));
         }
     }
 
@@ -201,7 +201,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         } catch (DateTimeParseException e) {
             // Fall through: a malformed timestamp gets the same error as a timestamp that is out of range.
         }
-        throw invalid(name, "%s is not a timestamp such as %s".formatted(shown(text), TIME));
+        throw invalid(name, "%s is not a timestamp such as %s".formatted(quoted(text), TIME));
     }
 
     private Object constant(String text) {
@@ -215,6 +215,6 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                                         Arrays.stream(type.getEnumConstants())
                                                 .map(Object::toString)
                                                 .collect(Collectors.joining(" or ")),
-                                        shown(text))));
+                                        quoted(text))));
     }
 }

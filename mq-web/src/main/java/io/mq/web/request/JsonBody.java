@@ -64,7 +64,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         try (JsonParser parser = PARSERS.createParser(new StringReader(text))) {
             Event first = parser.next();
             if (first != Event.START_OBJECT) {
-                throw Field.invalid("body", "must be a JSON object, found " + shown(first));
+                throw Field.invalid("body", "must be a JSON object, found " + describe(first));
             }
             T record = object(parser, Members.of(type), "");
             // This throws if anything but white space follows the object.
@@ -112,10 +112,10 @@ public class JsonBody implements MessageBodyReader<Record> {
         }
         if (field.type().isRecord() || field.type() == Map.class) {
             if (event != Event.START_OBJECT) {
-                throw Field.invalid(field.name(), "must be a JSON object, found " + shown(event));
+                throw Field.invalid(field.name(), "must be a JSON object, found " + describe(event));
             }
             return field.type() == Map.class
-                    ? texts(parser, field.name())
+                    ? stringMap(parser, field.name())
                     : object(parser, Members.of(field.type().asSubclass(Record.class)), field.name() + ".");
         }
         return switch (event) {
@@ -123,7 +123,7 @@ public class JsonBody implements MessageBodyReader<Record> {
             case VALUE_NUMBER -> field.read(Form.NUMBER, parser.getString());
             case VALUE_TRUE -> field.read(Form.BOOLEAN, "true");
             case VALUE_FALSE -> field.read(Form.BOOLEAN, "false");
-            default -> throw Field.invalid(field.name(), "must be a single JSON value, found " + shown(event));
+            default -> throw Field.invalid(field.name(), "must be a single JSON value, found " + describe(event));
         };
     }
 
@@ -152,7 +152,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         return value == null ? field.absent() : value;
     }
 
-    private static Map<String, String> texts(JsonParser parser, String name) {
+    private static Map<String, String> stringMap(JsonParser parser, String name) {
         Map<String, String> texts = new LinkedHashMap<>();
         while (parser.next() == Event.KEY_NAME) {
             requireBelowEntryLimit(name, texts.size());
@@ -180,7 +180,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         return text;
     }
 
-    private static String shown(Event event) {
+    private static String describe(Event event) {
         return switch (event) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "a list";

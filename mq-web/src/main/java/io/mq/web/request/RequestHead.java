@@ -70,7 +70,7 @@ public class RequestHead implements ContainerRequestFilter {
         String coding = request.getHeaderString(HttpHeaders.CONTENT_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("identity") && request.hasEntity()) {
             throw new NotSupportedException(
-                    "Content-Encoding %s is not supported; send the body uncompressed".formatted(Field.shown(coding)));
+                    "Content-Encoding %s is not supported; send the body uncompressed".formatted(Field.quoted(coding)));
         }
         if (request.getMediaType() == null) {
             // Default to application/octet-stream (RFC 9110, 8.3). Otherwise JAX-RS would match a request with no

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 public class UndeclaredInputFilter implements ContainerRequestFilter {
 
     /** Bodies that count as empty. Some clients send one of these even when the operation takes no body. */
-    private static final Set<String> NOTHING = Set.of("", "{}", "null");
+    private static final Set<String> EMPTY_BODIES = Set.of("", "{}", "null");
 
-    private static final int NOTHING_BYTES_MAX = 100;
+    private static final int EMPTY_BODY_BYTES_MAX = 100;
 
     @Context
     private ResourceInfo resource;
@@ -34,8 +34,8 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
     @Override
     public void filter(ContainerRequestContext request) throws IOException {
         Method method = resource.getResourceMethod();
-        Optional<String> free = free(method).or(() -> free(resource.getResourceClass()));
-        if (free.filter(String::isEmpty).isPresent()) {
+        Optional<String> extraPrefix = extraPrefix(method).or(() -> extraPrefix(resource.getResourceClass()));
+        if (extraPrefix.filter(String::isEmpty).isPresent()) {
             return;
         }
         boolean takesBody =
@@ -47,13 +47,13 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
                     names.iterator().next().toString(),
                     takesBody ? "put it in the body" : "this request has no parameters");
         }
-        requireDeclared(names, known, free);
+        requireDeclared(names, known, extraPrefix);
         if (!takesBody && request.hasEntity()) {
-            requireNothing(request.getEntityStream());
+            requireEmptyBody(request.getEntityStream());
         }
     }
 
-    private static Optional<String> free(AnnotatedElement declared) {
+    private static Optional<String> extraPrefix(AnnotatedElement declared) {
         return Optional.ofNullable(declared.getAnnotation(ExtraParameters.class))
                 .map(ExtraParameters::value);
     }
@@ -73,11 +73,11 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
                 .filter(declared -> declared.isAnnotationPresent(QueryParam.class));
     }
 
-    private static void requireDeclared(Collection<?> names, List<String> known, Optional<String> free) {
+    private static void requireDeclared(Collection<?> names, List<String> known, Optional<String> extraPrefix) {
         Set<String> given = new HashSet<>();
         for (Object written : names) {
             String name = Names.declared(written.toString());
-            if (!known.contains(name) && free.filter(name::startsWith).isEmpty()) {
+            if (!known.contains(name) && extraPrefix.filter(name::startsWith).isEmpty()) {
                 throw Names.unknown("", written.toString(), known, known);
             }
             if (!given.add(name)) {
@@ -86,9 +86,9 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
         }
     }
 
-    private static void requireNothing(InputStream body) throws IOException {
-        String text = new String(body.readNBytes(NOTHING_BYTES_MAX), StandardCharsets.ISO_8859_1);
-        if (!NOTHING.contains(text.strip())) {
+    private static void requireEmptyBody(InputStream body) throws IOException {
+        String text = new String(body.readNBytes(EMPTY_BODY_BYTES_MAX), StandardCharsets.ISO_8859_1);
+        if (!EMPTY_BODIES.contains(text.strip())) {
             throw Field.invalid("body", "is not allowed in this request");
         }
     }

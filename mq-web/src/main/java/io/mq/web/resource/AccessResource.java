@@ -89,7 +89,7 @@ public class AccessResource {
     @DELETE
     @Path("users/{name}")
     public CompletionStage<Response> deleteUser(@PathParam("name") String name) {
-        return gone(session.access().deleteUser(name));
+        return respondNoContent(session.access().deleteUser(name));
     }
 
     @GET
@@ -112,7 +112,7 @@ public class AccessResource {
     @DELETE
     @Path("rules/{id}")
     public CompletionStage<Response> deleteRule(@PathParam("id") String id) {
-        return gone(session.access().deleteRule(id));
+        return respondNoContent(session.access().deleteRule(id));
     }
 
     @GET
@@ -133,7 +133,7 @@ public class AccessResource {
     @DELETE
     @Path("quotas")
     public CompletionStage<Response> deleteQuota(@QueryParam("user") String user, @QueryParam("role") String role) {
-        return gone(session.access().deleteQuota(AccessJson.subject(user, role)));
+        return respondNoContent(session.access().deleteQuota(AccessJson.subject(user, role)));
     }
 
     @GET
@@ -161,7 +161,7 @@ public class AccessResource {
     @DELETE
     @Path("tokens/{id}")
     public CompletionStage<Response> deleteToken(@PathParam("id") String id) {
-        return gone(session.access().deleteToken(id));
+        return respondNoContent(session.access().deleteToken(id));
     }
 
     /** Returns the rule that allows or denies an operation to a user. */
@@ -190,7 +190,7 @@ public class AccessResource {
         return Response.status(Response.Status.CREATED).entity(entity).build();
     }
 
-    private CompletionStage<Response> gone(CompletableFuture<Void> deleted) {
+    private CompletionStage<Response> respondNoContent(CompletableFuture<Void> deleted) {
         return responder.of(deleted, done -> Response.noContent().build());
     }
 }

@@ -32,41 +32,41 @@ public class ClusterResource {
 
     @GET
     public CompletionStage<Cluster> describe() {
-        return shown(session.describeCluster());
+        return respond(session.describeCluster());
     }
 
     @POST
     @Path("nodes/{nodeId}/drain")
     public CompletionStage<Cluster> drain(@PathParam("nodeId") String nodeId) {
-        return shown(session.drainNode(nodeId));
+        return respond(session.drainNode(nodeId));
     }
 
     @POST
     @Path("nodes/{nodeId}/resume")
     public CompletionStage<Cluster> resume(@PathParam("nodeId") String nodeId) {
-        return shown(session.resumeNode(nodeId));
+        return respond(session.resumeNode(nodeId));
     }
 
     @DELETE
     @Path("nodes/{nodeId}")
     public CompletionStage<Cluster> remove(@PathParam("nodeId") String nodeId) {
-        return shown(session.removeNode(nodeId));
+        return respond(session.removeNode(nodeId));
     }
 
     @PUT
     @Path("shards/{shard}/leader")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Cluster> transfer(@PathParam("shard") String shard, NewLeader leader) {
-        return shown(session.transferLeader(shard, leader.nodeId()));
+        return respond(session.transferLeader(shard, leader.nodeId()));
     }
 
     @POST
     @Path("upgrade")
     public CompletionStage<Cluster> finishUpgrade() {
-        return shown(session.finishUpgrade());
+        return respond(session.finishUpgrade());
     }
 
-    private CompletionStage<Cluster> shown(CompletableFuture<ClusterDescription> cluster) {
+    private CompletionStage<Cluster> respond(CompletableFuture<ClusterDescription> cluster) {
         return responder.of(cluster, Cluster::of);
     }
 }

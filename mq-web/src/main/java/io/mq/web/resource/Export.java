@@ -116,6 +116,6 @@ final class Export implements BodySource {
     }
 
     private static BrokerException refusal(Throwable failure) {
-        return Failures.refusal(failure, "the messages cannot be listed");
+        return Failures.toBrokerException(failure, "the messages cannot be listed");
     }
 }

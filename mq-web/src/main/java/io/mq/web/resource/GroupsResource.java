@@ -64,7 +64,7 @@ public class GroupsResource {
     @GET
     @CaughtUp
     public CompletionStage<GroupList> list(
-            @BeanParam ListParameters asked,
+            @BeanParam ListParameters parameters,
             @QueryParam("topic") @DefaultValue("") String topic,
             @QueryParam("state") @DefaultValue("") String state,
             @QueryParam("ackMode") @DefaultValue("") String ackMode,
@@ -75,13 +75,13 @@ public class GroupsResource {
         return responder.of(session.watch().sample(), sample -> {
             List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
                     .stream()
-                            .filter(group -> asked.admits(group.name()))
+                            .filter(group -> parameters.matches(group.name()))
                             .filter(group -> kind.isEmpty() || group.kind() == kind.get())
                             .filter(group -> wantedState.isEmpty() || group.state() == wantedState.get())
                             .filter(group ->
                                     group.lag().messages() >= minLag && group.count(DeliveryState.DEAD) >= minDead)
                             .toList();
-            return GroupList.of(asked.page(groups, GroupSample::name, SORTS), groups.size());
+            return GroupList.of(parameters.page(groups, GroupSample::name, SORTS), groups.size());
         });
     }
 

@@ -47,7 +47,7 @@ public class ListParameters {
         DESC
     }
 
-    boolean admits(String name) {
+    boolean matches(String name) {
         return name.startsWith(prefix)
                 && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)));
     }
@@ -63,7 +63,7 @@ public class ListParameters {
             throw Field.invalid(
                     "sort",
                     "must be one of %s, %s, found %s"
-                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.shown(sort)));
+                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.quoted(sort)));
         }
         boolean isDescending = EnumNames.find("order", order, Order.values())
                 .map(Order.DESC::equals)

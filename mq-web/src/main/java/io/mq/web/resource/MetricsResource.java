@@ -40,7 +40,7 @@ public class MetricsResource {
     private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
 
     /** The supported exposition formats. The first is used if the scraper has no preference. */
-    private static final List<Variant> WRITTEN =
+    private static final List<Variant> SUPPORTED_FORMATS =
             Variant.mediaTypes(MediaType.TEXT_PLAIN_TYPE, OPEN_METRICS).build();
 
     @Inject
@@ -70,7 +70,7 @@ public class MetricsResource {
     @ExtraParameters("")
     public CompletionStage<Response> all(@Context Request request) {
         session.requireClusterVisible();
-        Variant preferred = request.selectVariant(WRITTEN);
+        Variant preferred = request.selectVariant(SUPPORTED_FORMATS);
         ExpositionFormatWriter writer =
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
                         ? FORMATS.getOpenMetricsTextFormatWriter()

@@ -115,12 +115,12 @@ public class NodeResource {
      * client can reach that name and it matches the certificate. This works only if gRPC also listens on the IP address
      * that received the request. Otherwise returns gRPC's first listen address.
      */
-    static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String askedHost) {
+    static Optional<String> reachable(List<InetSocketAddress> listening, String reached, String requestHost) {
         return listening.stream()
-                .filter(each -> askedHost != null
+                .filter(each -> requestHost != null
                         && (each.getAddress().isAnyLocalAddress()
                                 || each.getAddress().getHostAddress().equals(reached)))
-                .map(each -> askedHost + ":" + each.getPort())
+                .map(each -> requestHost + ":" + each.getPort())
                 .findFirst()
                 .or(() -> listening.stream()
                         .map(each -> new HostAndPort(each.getHostString(), each.getPort()).toString())

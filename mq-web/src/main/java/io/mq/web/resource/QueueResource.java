@@ -88,16 +88,16 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @Context HttpServletRequest http,
-            Receive asked) {
+            Receive input) {
         WorkRequest request = new WorkRequest(
                 topic,
                 group,
-                Objects.requireNonNullElse(asked.consumerId(), ""),
+                Objects.requireNonNullElse(input.consumerId(), ""),
                 OriginAttribute.get(http).address(),
-                Optional.ofNullable(asked.lease()));
-        Encoding encoding = Objects.requireNonNullElse(asked.encoding(), Encoding.BASE64);
-        Duration wait = Objects.requireNonNullElse(asked.waitTime(), Duration.ZERO);
-        int max = Objects.requireNonNullElse(asked.max(), 1);
+                Optional.ofNullable(input.lease()));
+        Encoding encoding = Objects.requireNonNullElse(input.encoding(), Encoding.BASE64);
+        Duration wait = Objects.requireNonNullElse(input.waitTime(), Duration.ZERO);
+        int max = Objects.requireNonNullElse(input.max(), 1);
         return responder
                 .after(responder
                         .exchange()
@@ -128,8 +128,8 @@ public class QueueResource {
     @Path("settle")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Settled> settle(
-            @PathParam("topic") String topic, @PathParam("group") String group, Settle asked) {
-        List<Settlement> settlements = asked.toSettlements();
+            @PathParam("topic") String topic, @PathParam("group") String group, Settle input) {
+        List<Settlement> settlements = input.toSettlements();
         return responder.of(
                 session.queues().settle(topic, group, settlements), results -> Settled.of(settlements, results));
     }
@@ -259,21 +259,21 @@ public class QueueResource {
     @Path("discard")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> discard(
-            @PathParam("topic") String topic, @PathParam("group") String group, Discard asked) {
-        return responder.of(session.queues().discard(topic, group, asked.toRequest()), Changed::new);
+            @PathParam("topic") String topic, @PathParam("group") String group, Discard input) {
+        return responder.of(session.queues().discard(topic, group, input.toRequest()), Changed::new);
     }
 
     @POST
     @Path("redrive")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<RedriveJob> redrive(
-            @PathParam("topic") String topic, @PathParam("group") String group, Redrive asked) {
-        RedriveRequest request = asked.toRequest();
-        FailureFilter failure = DeadLetterJson.filter(asked.cause(), asked.reason());
+            @PathParam("topic") String topic, @PathParam("group") String group, Redrive input) {
+        RedriveRequest request = input.toRequest();
+        FailureFilter failure = DeadLetterJson.filter(input.cause(), input.reason());
         if (failure.equals(FailureFilter.ANY)) {
             return responder.of(session.queues().redrive(topic, group, request), RedriveJob::of);
         }
-        if (request.action() != RedriveRequest.Action.START || asked.messages() != null) {
+        if (request.action() != RedriveRequest.Action.START || input.messages() != null) {
             throw Field.invalid("reason", "and cause select the messages for a new redrive; omit messages and action");
         }
         return responder.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);

@@ -48,8 +48,8 @@ public final class Responder {
                 .toCompletableFuture();
     }
 
-    <T, R> CompletionStage<R> of(CompletionStage<T> content, Function<T, R> answer) {
-        return after(content).thenApply(answer);
+    <T, R> CompletionStage<R> of(CompletionStage<T> content, Function<T, R> toResponse) {
+        return after(content).thenApply(toResponse);
     }
 
     /**

@@ -72,7 +72,7 @@ public class SearchParameters {
     }
 
     /** @param search may run twice, if there is no memory for its first result */
-    CompletionStage<FoundMessages> answer(Responder responder, Supplier<CompletionStage<Findings>> search) {
+    CompletionStage<FoundMessages> respond(Responder responder, Supplier<CompletionStage<Findings>> search) {
         return responder
                 .loadAndMeasure(
                         search,

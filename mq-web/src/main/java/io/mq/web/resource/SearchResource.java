@@ -42,14 +42,14 @@ public class SearchResource {
             @QueryParam("until") Instant until,
             @QueryParam("fromOffset") @Within(min = 0) Long fromOffset,
             @QueryParam("toOffset") @Within(min = 0) Long toOffset,
-            @BeanParam SearchParameters asked) {
+            @BeanParam SearchParameters parameters) {
         Window window = new Window(
                 Optional.ofNullable(since),
                 Optional.ofNullable(until),
                 Optional.ofNullable(fromOffset),
                 Optional.ofNullable(toOffset));
-        Query query = asked.toQuery(topic);
-        return asked.answer(
+        Query query = parameters.toQuery(topic);
+        return parameters.respond(
                 responder,
                 () -> session.watch()
                         .search(

@@ -36,10 +36,10 @@ public class TailResource {
             @PathParam("topic") String topic,
             @QueryParam("last") @DefaultValue("0") @Within(min = 0, max = 1000) Integer last,
             @QueryParam("wait") @DefaultValue("0s") @Within(min = 0, max = 30_000) Duration wait,
-            @BeanParam SearchParameters asked) {
-        Query query = asked.toQuery(topic);
+            @BeanParam SearchParameters parameters) {
+        Query query = parameters.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
-        return asked.answer(responder, () -> {
+        return parameters.respond(responder, () -> {
             // This lambda runs again if there was no memory for its first result. Without a cursor or "last", a second
             // run would start at the topic's new end and silently skip the messages that the first run found. Fail
             // instead.

@@ -82,19 +82,19 @@ public class TopicsResource {
 
     @GET
     @CaughtUp
-    public CompletionStage<TopicList> list(@BeanParam ListParameters asked) {
+    public CompletionStage<TopicList> list(@BeanParam ListParameters parameters) {
         return responder
                 .after(session.watch().sample())
                 .thenCompose(sample -> LISTINGS.submit(
-                        () -> page(asked, sample), responder.exchange().executor()));
+                        () -> page(parameters, sample), responder.exchange().executor()));
     }
 
-    private TopicList page(ListParameters asked, Sample sample) {
+    private TopicList page(ListParameters parameters, Sample sample) {
         List<Gauges.TopicReading> topics = session.topics().stream()
-                .filter(each -> asked.admits(each.topic().name()))
+                .filter(each -> parameters.matches(each.topic().name()))
                 .map(TopicDescription::reading)
                 .toList();
-        Page<TopicSummary> page = asked.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
+        Page<TopicSummary> page = parameters.page(TopicSummary.all(topics, sample), TopicSummary::name, SORTS);
         return new TopicList(
                 page.items(), topics.size(), EnumNames.given(page.nextToken()).orElse(null));
     }

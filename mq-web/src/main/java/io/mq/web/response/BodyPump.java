@@ -46,7 +46,7 @@ public final class BodyPump {
 
     private void run() {
         try {
-            CompletableFuture<?> pause = writeWhatIsReady();
+            CompletableFuture<?> pause = writeAvailable();
             if (pause != null) {
                 var unused = pause.whenCompleteAsync((done, failure) -> run(), exchange.executor());
                 return;
@@ -63,7 +63,7 @@ public final class BodyPump {
      * Writes pieces until it has to wait or yield. Returns the future after which writing can continue, or null if the
      * body has ended or the client has disconnected.
      */
-    private CompletableFuture<?> writeWhatIsReady() throws IOException {
+    private CompletableFuture<?> writeAvailable() throws IOException {
         for (int i = 0; i < PIECES_PER_TURN && exchange.whenSent().isDone(); i++) {
             if (exchange.isClosed()) {
                 return null;

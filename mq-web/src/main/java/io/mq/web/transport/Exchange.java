@@ -142,7 +142,7 @@ public final class Exchange {
     }
 
     void received(int bytes) {
-        stalls.moved(bytes);
+        stalls.recordProgress(bytes);
     }
 
     /** Records response bytes that were queued for the socket. They count as unsent until {@link #sent} is called. */
@@ -160,7 +160,7 @@ public final class Exchange {
     }
 
     void sent(int bytes) {
-        stalls.moved(bytes);
+        stalls.recordProgress(bytes);
         CompletableFuture<Void> drained;
         synchronized (this) {
             unsentBytes -= bytes;

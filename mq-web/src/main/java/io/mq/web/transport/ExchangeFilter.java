@@ -107,7 +107,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
      * Installs this filter in place of Grizzly's file cache filter, which mq does not use. Inserting an additional
      * filter would shift the others. That would break open connections, whose state is indexed by filter position.
      */
-    public static ExchangeFilter putInto(
+    public static ExchangeFilter install(
             Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
         ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
@@ -290,7 +290,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         return signIn.check(request, exchange.executor()).exceptionally(failure -> {
-            exchange.refuse(Failures.refusal(failure, "the token cannot be checked"));
+            exchange.refuse(Failures.toBrokerException(failure, "the token cannot be checked"));
             return null;
         });
     }
@@ -326,8 +326,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             return filters.getInvokeAction();
         }
         CompletableFuture<Void> ready = upload.whenReadyForMore().thenRun(() -> exchange.setReceiving(true));
-        NextAction readOn = filters.getStopAction();
-        return ready.isDone() ? readOn : suspend(filters, ready, () -> filters.resume(readOn));
+        NextAction continueReading = filters.getStopAction();
+        return ready.isDone() ? continueReading : suspend(filters, ready, () -> filters.resume(continueReading));
     }
 
     /** Stops reading until the future completes, so that TCP flow control slows the client. */

@@ -34,7 +34,7 @@ final class StallDetector {
         idleTicksMax = idleMax.dividedBy(TICK);
     }
 
-    synchronized void moved(int bytes) {
+    synchronized void recordProgress(int bytes) {
         idleTicks = 0;
         stepBytes += bytes;
         if (stepBytes >= STEP_BYTES) {

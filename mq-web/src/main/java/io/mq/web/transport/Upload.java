@@ -86,7 +86,7 @@ final class Upload {
             signedIn = signIn.get();
         }
         return signedIn.thenCompose(done -> charge()).exceptionally(failure -> {
-            refuse(Failures.refusal(failure, "the body cannot be read"));
+            refuse(Failures.toBrokerException(failure, "the body cannot be read"));
             return null;
         });
     }

@@ -47,8 +47,8 @@ class HttpForwarderTest {
     private final ForwardingCounters metrics = new ForwardingCounters();
     private final HttpForwarder requests = new HttpForwarder(
             List.of(leadership), "n7", metrics, Optional.empty(), Duration.ofSeconds(TIMEOUT_SECONDS), threads);
-    private final CompletableFuture<RecordedHttpRequest> asked = new CompletableFuture<>();
-    private final CountDownLatch mayAnswer = new CountDownLatch(1);
+    private final CompletableFuture<RecordedHttpRequest> recorded = new CompletableFuture<>();
+    private final CountDownLatch mayRespond = new CountDownLatch(1);
     private HttpServer leader;
 
     private record RecordedHttpRequest(String method, URI uri, Map<String, List<String>> headers, String body) {}
@@ -59,8 +59,8 @@ class HttpForwarderTest {
         leader.setExecutor(threads);
         leader.createContext("/", this::answer);
         leader.createContext("/late", exchange -> {
-            keep(exchange);
-            awaitMayAnswer();
+            recordRequest(exchange);
+            awaitMayRespond();
             exchange.close();
         });
         leader.start();
@@ -72,7 +72,7 @@ class HttpForwarderTest {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        keep(exchange);
+        recordRequest(exchange);
         exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
         exchange.getResponseHeaders().add("Retry-After", "3");
         exchange.getResponseHeaders().add("Mq-Key", "a");
@@ -82,17 +82,17 @@ class HttpForwarderTest {
         exchange.close();
     }
 
-    private void keep(HttpExchange exchange) throws IOException {
-        asked.complete(new RecordedHttpRequest(
+    private void recordRequest(HttpExchange exchange) throws IOException {
+        recorded.complete(new RecordedHttpRequest(
                 exchange.getRequestMethod(),
                 exchange.getRequestURI(),
                 Map.copyOf(exchange.getRequestHeaders()),
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
     }
 
-    private void awaitMayAnswer() {
+    private void awaitMayRespond() {
         try {
-            mayAnswer.await();
+            mayRespond.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -100,7 +100,7 @@ class HttpForwarderTest {
 
     @AfterEach
     void stop() {
-        mayAnswer.countDown();
+        mayRespond.countDown();
         leader.stop(0);
         threads.shutdownNow();
     }
@@ -131,7 +131,7 @@ class HttpForwarderTest {
 
         get(requests.send(request, leadership)).body().close();
 
-        RecordedHttpRequest there = get(asked);
+        RecordedHttpRequest there = get(recorded);
         assertThat(there.method()).isEqualTo("PATCH");
         assertThat(there.uri()).hasToString("/api/v1/topics/a%2Fb?x=%20y&z");
         assertThat(there.body()).isEqualTo("{}");
@@ -182,7 +182,7 @@ class HttpForwarderTest {
                 .body()
                 .close();
 
-        assertThat(get(asked).headers())
+        assertThat(get(recorded).headers())
                 .doesNotContainKey("X-mine")
                 .containsEntry("X-other", List.of("2"))
                 .containsEntry(
@@ -194,7 +194,7 @@ class HttpForwarderTest {
         Request request = new Request("GET", "/x", Map.of("mq-forwarded-by", List.of("n3")), NO_BODY);
 
         assertRefused(Reason.NOT_LEADER, "'n3'", () -> get(requests.send(request, leadership)));
-        assertThat(asked).isNotDone();
+        assertThat(recorded).isNotDone();
     }
 
     @Test
@@ -219,7 +219,7 @@ class HttpForwarderTest {
         CompletableFuture<LeaderResponse> read = requests.send(get("/late"), leadership);
         CompletableFuture<LeaderResponse> write =
                 requests.send(new Request("PUT", "/late", Map.of(), new byte[] {1}), leadership);
-        get(asked);
+        get(recorded);
 
         leadership.update(false, Optional.empty());
 

@@ -21,7 +21,7 @@ public final class Acknowledgements {
     }
 
     /** @param cause the failure, or null if the message was acknowledged */
-    public void answered(Throwable cause) {
+    public void completed(Throwable cause) {
         if (cause == null) {
             acknowledged();
         } else {

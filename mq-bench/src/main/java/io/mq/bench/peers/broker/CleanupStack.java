@@ -33,7 +33,7 @@ public final class CleanupStack implements Closeable {
      *
      * @throws IOException if this object has already been closed
      */
-    public synchronized <T extends Closeable> T own(Maker<T> maker) throws IOException {
+    public synchronized <T extends Closeable> T register(Maker<T> maker) throws IOException {
         if (isOver) {
             throw new IOException("the run was interrupted");
         }

@@ -30,7 +30,7 @@ public interface Peer {
     }
 
     /** Returns why the broker cannot run on this machine and how to fix that, or empty if it can run. */
-    default Optional<String> absence() {
+    default Optional<String> unavailableReason() {
         return Optional.empty();
     }
 

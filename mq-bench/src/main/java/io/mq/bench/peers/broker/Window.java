@@ -20,7 +20,7 @@ public final class Window {
 
     /** @param failure the failure, or null if the message was acknowledged */
     public void leave(Throwable failure) {
-        acknowledgements.answered(failure);
+        acknowledgements.completed(failure);
         free.release();
     }
 }

@@ -83,7 +83,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
         command.add(libraries().resolve("*").toString());
         command.add(mainClass);
         command.addAll(List.of(arguments));
-        return cleanup.own(() -> BrokerProcess.launch(directory, command));
+        return cleanup.register(() -> BrokerProcess.launch(directory, command));
     }
 
     private Map<String, String> properties(List<KafkaNode> all, Map<String, String> settings) {

@@ -109,7 +109,7 @@ public final class KafkaPeer implements Peer {
     }
 
     @Override
-    public Optional<String> absence() {
+    public Optional<String> unavailableReason() {
         return Files.isDirectory(KafkaNode.libraries())
                 ? Optional.empty()
                 : Optional.of(

@@ -18,7 +18,7 @@ final class BatchPublisher implements Publisher {
     BatchPublisher(String topic, MqClient client, Acknowledgements acknowledgements) {
         this.client = client;
         this.producer = client.producer(ProducerConfig.builder(topic).build());
-        this.callback = (published, failure) -> acknowledgements.answered(failure);
+        this.callback = (published, failure) -> acknowledgements.completed(failure);
     }
 
     @Override

@@ -21,7 +21,7 @@ final class MqCluster {
     private MqCluster() {}
 
     static RunningBroker start(ServerOptions options, Topology topology, CleanupStack cleanup) throws IOException {
-        Cluster cluster = cleanup.own(() -> launch(options, topology));
+        Cluster cluster = cleanup.register(() -> launch(options, topology));
         try {
             cluster.awaitReady(READY_LIMIT);
         } catch (StuckException e) {

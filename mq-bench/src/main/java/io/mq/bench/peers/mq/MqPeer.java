@@ -78,7 +78,7 @@ public final class MqPeer implements Peer {
     }
 
     private static RunningBroker startAlone(ServerOptions options, CleanupStack cleanup) throws IOException {
-        ServerProcess server = cleanup.own(() -> ServerProcess.launch(options));
+        ServerProcess server = cleanup.register(() -> ServerProcess.launch(options));
         server.awaitReady();
         return new RunningBroker(List.of(server.grpcAddress()), List.of(server.pid()));
     }

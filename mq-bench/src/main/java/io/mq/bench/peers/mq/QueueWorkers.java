@@ -23,7 +23,7 @@ final class QueueWorkers implements Closeable {
     void start(String topic, String group, Deliveries deliveries, Acknowledgements confirmed) {
         WorkerConfig config = WorkerConfig.group(group, topic)
                 .prefetch(QueueClient.PREFETCH)
-                .settlementListener((message, state, failure) -> confirmed.answered(failure))
+                .settlementListener((message, state, failure) -> confirmed.completed(failure))
                 .build();
         // Hold back processing until all workers have started. Otherwise the first workers would drain the backlog
         // alone.

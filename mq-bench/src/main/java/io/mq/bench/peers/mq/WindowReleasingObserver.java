@@ -7,7 +7,7 @@ import io.mq.bench.peers.broker.Window;
 public record WindowReleasingObserver<A>(Window window) implements StreamObserver<A> {
 
     @Override
-    public void onNext(A answer) {
+    public void onNext(A response) {
         window.leave(null);
     }
 

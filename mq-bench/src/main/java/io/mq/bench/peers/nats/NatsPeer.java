@@ -71,7 +71,7 @@ public final class NatsPeer implements Peer {
     }
 
     @Override
-    public Optional<String> absence() {
+    public Optional<String> unavailableReason() {
         return NatsExecutable.find().isPresent()
                 ? Optional.empty()
                 : Optional.of("nats-server is not on the PATH (Debian and Ubuntu: apt-get install nats-server)");

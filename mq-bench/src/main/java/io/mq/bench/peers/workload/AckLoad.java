@@ -36,7 +36,7 @@ final class AckLoad implements Load {
     }
 
     @Override
-    public boolean isOfQueue() {
+    public boolean needsQueueClient() {
         return true;
     }
 
@@ -51,7 +51,7 @@ final class AckLoad implements Load {
             Acknowledgements confirmed = new Acknowledgements();
             try (Closeable group =
                     ((QueueClient) client).work(topic, topic + "-" + pass, workers, Deliveries.IGNORED, confirmed)) {
-                confirmed.await(EDGE_MESSAGES, PATIENCE);
+                confirmed.await(EDGE_MESSAGES, TIMEOUT);
                 sample(confirmed, messages - EDGE_MESSAGES, rate);
             }
         }

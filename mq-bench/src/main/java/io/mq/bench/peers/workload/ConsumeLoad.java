@@ -42,7 +42,7 @@ final class ConsumeLoad implements Load {
             for (long i = 0; i < messages; i++) {
                 publisher.publish(payload);
             }
-            acknowledgements.await(messages, PATIENCE);
+            acknowledgements.await(messages, TIMEOUT);
         }
     }
 
@@ -55,7 +55,7 @@ final class ConsumeLoad implements Load {
         while (nanos < nanosMin) {
             Arrivals arrivals = new Arrivals(messages);
             try (Closeable consumer = client.consume(topic, arrivals)) {
-                nanos += arrivals.await(PATIENCE);
+                nanos += arrivals.await(TIMEOUT);
             }
             received += messages - 1;
         }

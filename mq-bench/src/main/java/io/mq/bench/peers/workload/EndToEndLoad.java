@@ -48,7 +48,7 @@ class EndToEndLoad implements Load {
         try (Publisher publisher = client.publisher(topic, PublishMode.PROMPT, acknowledgements);
                 Closeable consumer = consume(client, topic, delays, publisher)) {
             publish(publisher, warmUp + measured, acknowledgements);
-            Histogram histogram = delays.await(PATIENCE);
+            Histogram histogram = delays.await(TIMEOUT);
             return List.of(millis(histogram, 50), millis(histogram, 99), millis(histogram, 99.9));
         }
     }

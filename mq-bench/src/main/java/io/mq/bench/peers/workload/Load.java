@@ -11,12 +11,12 @@ interface Load {
     /**
      * The timeout for every wait. It is longer than any stall of a slow disk, so a timeout indicates a real failure.
      */
-    Duration PATIENCE = Duration.ofMinutes(2);
+    Duration TIMEOUT = Duration.ofMinutes(2);
 
     Measure measure();
 
     /** Returns whether this load requires a queue client. */
-    default boolean isOfQueue() {
+    default boolean needsQueueClient() {
         return false;
     }
 

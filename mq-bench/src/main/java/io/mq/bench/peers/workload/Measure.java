@@ -29,7 +29,7 @@ public enum Measure {
     }
 
     /** Returns the names of the statistics, such as p99. A measure with only one statistic uses an empty name. */
-    public List<String> figures() {
+    public List<String> statisticNames() {
         return results;
     }
 
@@ -43,7 +43,7 @@ public enum Measure {
     }
 
     /** Formats a value for human-readable output. */
-    public String format(double figure) {
-        return format.formatted(figure);
+    public String format(double value) {
+        return format.formatted(value);
     }
 }

@@ -44,7 +44,7 @@ final class PublishLoad implements Load {
             long start = System.nanoTime();
             sent += publish(publisher, payload, measured, acknowledgements);
             double rate = (acknowledgements.count() - before) / ((System.nanoTime() - start) / 1e9);
-            acknowledgements.await(sent, PATIENCE);
+            acknowledgements.await(sent, TIMEOUT);
             return rate;
         }
     }

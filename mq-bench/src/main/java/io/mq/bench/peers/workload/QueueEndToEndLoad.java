@@ -16,7 +16,7 @@ final class QueueEndToEndLoad extends EndToEndLoad {
     }
 
     @Override
-    public boolean isOfQueue() {
+    public boolean needsQueueClient() {
         return true;
     }
 
@@ -30,7 +30,7 @@ final class QueueEndToEndLoad extends EndToEndLoad {
         Acknowledgements confirmed = new Acknowledgements();
         Closeable worker = ((QueueClient) client).work(topic, topic, 1, deliveries, confirmed);
         publisher.publish(new byte[Long.BYTES]);
-        confirmed.await(1, PATIENCE);
+        confirmed.await(1, TIMEOUT);
         return () -> {
             try (worker) {
                 confirmed.check();

@@ -18,12 +18,12 @@ final class SampledRate {
         this.nanosMin = measured.toNanos();
     }
 
-    void add(long events, long stretchNanos) {
+    void add(long events, long sampleNanos) {
         if (warmUpNanosLeft > 0) {
-            warmUpNanosLeft -= stretchNanos;
+            warmUpNanosLeft -= sampleNanos;
         } else {
             count += events;
-            nanos += stretchNanos;
+            nanos += sampleNanos;
         }
     }
 

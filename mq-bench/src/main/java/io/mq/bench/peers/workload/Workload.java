@@ -45,7 +45,7 @@ public enum Workload {
     }
 
     /** Returns the workloads that run by default. */
-    public static List<Workload> usual(Topology topology) {
+    public static List<Workload> defaults(Topology topology) {
         return topology.isCluster()
                 ? List.of(PUBLISH_100B, PUBLISH_1KIB, E2E_500)
                 : List.of(PUBLISH_100B, PUBLISH_1KIB, CONSUME_100B, CONSUME_1KIB, UNARY_PUBLISH, E2E_1000);
@@ -58,8 +58,8 @@ public enum Workload {
     }
 
     /** Returns whether this workload uses queue workers, which acknowledge messages individually. */
-    public boolean isOfQueue() {
-        return load.isOfQueue();
+    public boolean needsQueueClient() {
+        return load.needsQueueClient();
     }
 
     public Measure measure() {

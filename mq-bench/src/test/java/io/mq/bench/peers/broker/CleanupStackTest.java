@@ -16,8 +16,8 @@ class CleanupStackTest {
 
     @Test
     void releaseClosesInReverseOrderAndOnce() throws IOException {
-        cleanup.own(() -> named("directory"));
-        cleanup.own(() -> named("broker"));
+        cleanup.register(() -> named("directory"));
+        cleanup.register(() -> named("broker"));
 
         cleanup.release();
         cleanup.release();
@@ -28,7 +28,7 @@ class CleanupStackTest {
     @Test
     void acceptsNewResourcesAfterRelease() throws IOException {
         cleanup.release();
-        cleanup.own(() -> named("next"));
+        cleanup.register(() -> named("next"));
         cleanup.close();
 
         assertThat(closed).containsExactly("next");
@@ -38,14 +38,14 @@ class CleanupStackTest {
     void rejectsNewResourcesAfterClose() throws IOException {
         cleanup.close();
 
-        assertThatIOException().isThrownBy(() -> cleanup.own(() -> named("late")));
+        assertThatIOException().isThrownBy(() -> cleanup.register(() -> named("late")));
         assertThat(closed).isEmpty();
     }
 
     @Test
     void closesRemainingResourcesAfterAFailure() throws IOException {
-        cleanup.own(() -> named("directory"));
-        cleanup.own(() -> () -> {
+        cleanup.register(() -> named("directory"));
+        cleanup.register(() -> () -> {
             throw new IOException("stuck");
         });
 

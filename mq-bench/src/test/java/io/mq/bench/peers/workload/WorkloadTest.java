@@ -9,13 +9,13 @@ class WorkloadTest {
 
     @Test
     void clusterHasItsOwnDefaultWorkloads() {
-        assertThat(Workload.usual(Topology.CLUSTER))
+        assertThat(Workload.defaults(Topology.CLUSTER))
                 .containsExactly(Workload.PUBLISH_100B, Workload.PUBLISH_1KIB, Workload.E2E_500);
     }
 
     @Test
     void lowRateLatencyWorkloadIsNotASingleNodeDefault() {
-        assertThat(Workload.usual(Topology.ALONE)).contains(Workload.E2E_1000).doesNotContain(Workload.E2E_500);
+        assertThat(Workload.defaults(Topology.ALONE)).contains(Workload.E2E_1000).doesNotContain(Workload.E2E_500);
         assertThat(Workload.find("e2e-500")).contains(Workload.E2E_500);
     }
 }

@@ -37,12 +37,12 @@ public final class AuthCredentials {
     }
 
     /** Creates credentials that send the same header with every call. */
-    public static AuthCredentials as(String header) {
+    public static AuthCredentials fixed(String header) {
         return new AuthCredentials(() -> header, Runnable::run);
     }
 
     /** Creates credentials that get a new header from the supplier for every call. */
-    public static AuthCredentials asking(Supplier<String> header) {
+    public static AuthCredentials fromSupplier(Supplier<String> header) {
         // Run the supplier on a dedicated thread. On a callback thread it could deadlock, because all callback threads
         // might be waiting for a stream that needs this header.
         return new AuthCredentials(header, DaemonThreads.upTo(1, "mq-client-sign-in"));

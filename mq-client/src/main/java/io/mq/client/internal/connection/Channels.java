@@ -34,7 +34,7 @@ public final class Channels {
 
     /**
      * Returns the channel to this address, which may not be connected yet. The caller must release it with
-     * {@link #giveBack}.
+     * {@link #release}.
      */
     synchronized ManagedChannel open(String address) {
         Shared shared = open.computeIfAbsent(address, to -> new Shared(connector.apply(to)));
@@ -45,7 +45,7 @@ public final class Channels {
     /**
      * Releases a reference to the channel, and shuts it down if that was the last one. Open streams can still finish.
      */
-    synchronized void giveBack(String address, ManagedChannel channel) {
+    synchronized void release(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared == null || shared.channel != channel) {
             // There is nothing to release, because another user of this channel has already closed it as broken.
@@ -60,7 +60,7 @@ public final class Channels {
     /**
      * Closes a channel whose server is unreachable. The channel closes immediately, even if other routes still use it.
      */
-    synchronized void broken(String address, ManagedChannel channel) {
+    synchronized void closeBroken(String address, ManagedChannel channel) {
         Shared shared = open.get(address);
         if (shared != null && shared.channel == channel) {
             open.remove(address);

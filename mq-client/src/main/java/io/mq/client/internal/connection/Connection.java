@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  * The resources that a client's producers, consumers and workers share: channels, routing, the event loop and the
  * callback executors.
  *
- * @param any the bootstrap channel, connected to whichever configured server is reachable
+ * @param bootstrap the bootstrap channel, connected to whichever configured server is reachable
  * @param routes the routes to the leaders of all shards
  * @param route the route that calls made through this connection use
  * @param watch discovers the shard leaders. Discovery starts only when the client opens its first stream, because unary
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * @param deadline the timeout for a unary call, and for the first response on a stream
  */
 public record Connection(
-        ManagedChannel any,
+        ManagedChannel bootstrap,
         Routes routes,
         Route route,
         LeaderWatch watch,
@@ -42,7 +42,7 @@ public record Connection(
 
     /** Returns a copy that routes calls to this shard's leader. Must be called on the event loop. */
     public Connection forShard(int shard) {
-        return new Connection(any, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
+        return new Connection(bootstrap, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
     }
 
     /**
@@ -53,19 +53,19 @@ public record Connection(
         CompletableFuture<Route> found = new CompletableFuture<>();
         loop.execute(() -> found.complete(routes.ofConsumers(name)));
         Route coordinator = Waiting.on(found, deadline, "find the group coordinator");
-        return new Connection(any, routes, coordinator, watch, options, loop, callbacks, deadline, random);
+        return new Connection(bootstrap, routes, coordinator, watch, options, loop, callbacks, deadline, random);
     }
 
     boolean isClosed() {
-        return any.isShutdown();
+        return bootstrap.isShutdown();
     }
 
     /**
      * Resets gRPC's reconnect backoff, so that the bootstrap channel tries to connect immediately. Callers have their
      * own backoff between attempts, so gRPC's would only add delay.
      */
-    public void wake() {
-        any.resetConnectBackoff();
+    public void resetConnectBackoff() {
+        bootstrap.resetConnectBackoff();
     }
 
     public CallOptions streamOptions() {

@@ -26,15 +26,15 @@ public final class LeaderWatch {
      * The server counts as unresponsive after this many heartbeat intervals without a leader update. Each update states
      * the length of the interval.
      */
-    private static final int SILENCE_FACTOR = 3;
+    private static final int MISSED_HEARTBEATS_MAX = 3;
 
     /**
      * The status codes that mean that the server does not support or permit {@code WatchLeader}, so the call is not
      * retried. The client works without knowing the leaders, because the server forwards calls to them.
      */
-    private static final Set<Code> NOT_TOLD = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
+    private static final Set<Code> NON_RETRYABLE_CODES = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
-    private final ManagedChannel any;
+    private final ManagedChannel bootstrap;
     private final CallOptions options;
     private final ClientLoop loop;
     private final Backoff backoff;
@@ -42,27 +42,27 @@ public final class LeaderWatch {
     private final Routes routes;
 
     /** The current call, or null if there is none. */
-    private Watching present;
+    private Watching current;
 
     private ClientLoop.Timer timer = () -> {};
     private boolean hasStarted;
 
     /**
-     * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #signedIn} is
+     * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #onAuthenticated} is
      * called.
      */
-    private boolean isRefused;
+    private boolean isUnauthenticated;
 
     private boolean isClosed;
 
     public LeaderWatch(
-            ManagedChannel any,
+            ManagedChannel bootstrap,
             CallOptions options,
             ClientLoop loop,
             Backoff backoff,
             AddressOrder order,
             Routes routes) {
-        this.any = any;
+        this.bootstrap = bootstrap;
         this.options = options;
         this.loop = loop;
         this.backoff = backoff;
@@ -82,43 +82,43 @@ public final class LeaderWatch {
      * Restarts the watch if it had stopped because authentication failed. Called when another stream has opened, which
      * shows that the client's credentials are valid now.
      */
-    public void signedIn() {
-        if (isRefused) {
-            isRefused = false;
+    public void onAuthenticated() {
+        if (isUnauthenticated) {
+            isUnauthenticated = false;
             call();
         }
     }
 
     private void call() {
         if (!isClosed) {
-            present = new Watching();
-            present.start();
+            current = new Watching();
+            current.start();
         }
     }
 
-    private void silent() {
-        Watching old = present;
-        present = null;
+    private void onHeartbeatTimeout() {
+        Watching old = current;
+        current = null;
         old.call.cancel("the server stopped sending heartbeats", null);
         order.skipFirst();
-        routes.leaveAny();
+        routes.reconnectBootstrap();
         call();
     }
 
     void close() {
         isClosed = true;
         timer.cancel();
-        if (present != null) {
-            present.call.cancel("the client is closed", null);
+        if (current != null) {
+            current.call.cancel("the client is closed", null);
         }
     }
 
     private final class Watching extends ClientCall.Listener<Leader> {
 
         private final ClientCall<WatchLeaderRequest, Leader> call =
-                any.newCall(AdminServiceGrpc.getWatchLeaderMethod(), options);
+                bootstrap.newCall(AdminServiceGrpc.getWatchLeaderMethod(), options);
 
-        private boolean wasTold;
+        private boolean hasReceivedUpdate;
 
         void start() {
             call.start(this, new Metadata());
@@ -129,30 +129,30 @@ public final class LeaderWatch {
 
         @Override
         public void onMessage(Leader leader) {
-            if (this != present) {
+            if (this != current) {
                 return;
             }
-            wasTold = true;
+            hasReceivedUpdate = true;
             timer.cancel();
             backoff.reset();
             Duration nextWithin = Times.of(leader.getNextWithin());
             if (!nextWithin.isZero()) {
-                timer = loop.after(nextWithin.multipliedBy(SILENCE_FACTOR), LeaderWatch.this::silent);
+                timer = loop.after(nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::onHeartbeatTimeout);
             }
-            routes.learn(leader);
+            routes.updateLeaders(leader);
             call.request(1);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (this != present) {
+            if (this != current) {
                 return;
             }
             timer.cancel();
-            present = null;
-            routes.known();
-            isRefused = !wasTold && status.getCode() == Code.UNAUTHENTICATED;
-            if (!isClosed && (wasTold || !NOT_TOLD.contains(status.getCode()))) {
+            current = null;
+            routes.stopWaiting();
+            isUnauthenticated = !hasReceivedUpdate && status.getCode() == Code.UNAUTHENTICATED;
+            if (!isClosed && (hasReceivedUpdate || !NON_RETRYABLE_CODES.contains(status.getCode()))) {
                 timer = loop.after(backoff.next(), LeaderWatch.this::call);
             }
         }

@@ -26,9 +26,9 @@ public final class Route {
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
     /** How long to wait before retrying a leader address that was unreachable. */
-    private static final Duration UNREACHABLE = Duration.ofSeconds(30);
+    private static final Duration UNREACHABLE_RETRY_DELAY = Duration.ofSeconds(30);
 
-    private final ManagedChannel any;
+    private final ManagedChannel bootstrap;
     private final Channels channels;
     private final ClientLoop loop;
 
@@ -52,7 +52,7 @@ public final class Route {
     /** The direct channel to the leader, which may still be connecting. Null if there is none. */
     private ManagedChannel direct;
 
-    private volatile ManagedChannel present;
+    private volatile ManagedChannel current;
 
     /** A long-lived stream that is notified when the route changes, so that it can follow the leader. */
     @FunctionalInterface
@@ -61,27 +61,27 @@ public final class Route {
         /**
          * Moves the stream to the route's current {@link #channel}, unless it already uses that channel.
          *
-         * @param silent a channel whose server is unresponsive, or null. A stream on that channel must always
+         * @param unresponsive a channel whose server is unresponsive, or null. A stream on that channel must always
          *     reconnect.
          */
-        void reroute(ManagedChannel silent);
+        void reroute(ManagedChannel unresponsive);
     }
 
     /**
      * Creates a route whose leader is not known yet.
      *
-     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     * @param bootstrap the bootstrap channel, connected to whichever configured server is reachable
      */
-    Route(ManagedChannel any, Channels channels, ClientLoop loop) {
-        this.any = any;
+    Route(ManagedChannel bootstrap, Channels channels, ClientLoop loop) {
+        this.bootstrap = bootstrap;
         this.channels = channels;
         this.loop = loop;
-        this.present = any;
+        this.current = bootstrap;
     }
 
     /** Returns the channel for new calls. Thread-safe. */
     ManagedChannel channel() {
-        return present;
+        return current;
     }
 
     public void add(RouteListener routeListener) {
@@ -93,19 +93,19 @@ public final class Route {
     }
 
     /** Runs the task once a channel has been chosen, or after {@link #FIRST_WAIT} at the latest. */
-    public void whenKnown(Runnable task) {
+    public void whenReady(Runnable task) {
         if (waiting == null) {
             task.run();
             return;
         }
         waiting.add(task);
         if (waiting.size() == 1) {
-            ClientLoop.Timer unused = loop.after(FIRST_WAIT, this::known);
+            ClientLoop.Timer unused = loop.after(FIRST_WAIT, this::stopWaiting);
         }
     }
 
     /** Stops waiting for a connection to the leader. The tasks that were waiting now run with the current channel. */
-    void known() {
+    void stopWaiting() {
         if (waiting != null) {
             List<Runnable> tasks = waiting;
             waiting = null;
@@ -118,13 +118,13 @@ public final class Route {
      *
      * @param address the leader's address, or an empty string if the bootstrap channel's server is the leader
      */
-    void leaderIs(String address) {
+    void setLeader(String address) {
         boolean isNew = !address.equals(leader);
         if (isNew) {
             if (direct != null) {
                 // Release the channel to the old leader. Its open streams keep running until use() moves them to
                 // another channel.
-                channels.giveBack(leader, drop());
+                channels.release(leader, drop());
             }
             leader = address;
         }
@@ -132,7 +132,7 @@ public final class Route {
             direct = channels.open(address);
             watch(direct, direct.getState(true));
         } else if (isNew) {
-            use(any);
+            use(bootstrap);
         }
     }
 
@@ -149,18 +149,18 @@ public final class Route {
             case READY -> use(channel);
             // SHUTDOWN means that another route has closed this shared channel as broken.
             case TRANSIENT_FAILURE, SHUTDOWN -> {
-                if (present != channel) {
-                    unreachable.put(leader, System.nanoTime() + UNREACHABLE.toNanos());
+                if (current != channel) {
+                    unreachable.put(leader, System.nanoTime() + UNREACHABLE_RETRY_DELAY.toNanos());
                 }
-                channels.broken(leader, drop());
-                use(any);
+                channels.closeBroken(leader, drop());
+                use(bootstrap);
                 return;
             }
             case IDLE -> {
-                if (present == channel) {
+                if (current == channel) {
                     // A channel in use becomes idle when the server closes the connection. Release the channel. Its
                     // streams have ended too and will reconnect by themselves.
-                    channels.giveBack(leader, drop());
+                    channels.release(leader, drop());
                     return;
                 }
             }
@@ -170,21 +170,21 @@ public final class Route {
     }
 
     private void use(ManagedChannel channel) {
-        present = channel;
-        known();
+        current = channel;
+        stopWaiting();
         List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(null));
     }
 
     /** Restarts the streams that use the bootstrap channel, because its server has stopped responding. */
-    void leaveAny() {
-        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(any));
+    void restartBootstrapStreams() {
+        List.copyOf(routeListeners).forEach(routeListener -> routeListener.reroute(bootstrap));
     }
 
     /** Switches new calls back to the bootstrap channel, and returns the direct channel that was in use. */
     private ManagedChannel drop() {
         ManagedChannel old = direct;
         direct = null;
-        present = any;
+        current = bootstrap;
         return old;
     }
 
@@ -192,8 +192,8 @@ public final class Route {
      * Cancels any pending connection attempt to the leader. Producers, consumers and workers close their own streams.
      */
     void close() {
-        if (direct != null && direct != present) {
-            channels.giveBack(leader, drop());
+        if (direct != null && direct != current) {
+            channels.release(leader, drop());
         }
     }
 }

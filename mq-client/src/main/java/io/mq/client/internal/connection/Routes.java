@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class Routes {
 
-    private final ManagedChannel any;
+    private final ManagedChannel bootstrap;
     private final Channels channels;
     private final ClientLoop loop;
     private final Route first;
@@ -34,18 +34,18 @@ public final class Routes {
     /** The latest leader update from a server, or null before the first update. */
     private Leader latest;
 
-    private boolean isKnown;
+    private boolean hasStoppedWaiting;
 
     /**
      * Creates the routes, initially only for shard 0.
      *
-     * @param any the bootstrap channel, connected to whichever configured server is reachable
+     * @param bootstrap the bootstrap channel, connected to whichever configured server is reachable
      */
-    public Routes(ManagedChannel any, Channels channels, ClientLoop loop) {
-        this.any = any;
+    public Routes(ManagedChannel bootstrap, Channels channels, ClientLoop loop) {
+        this.bootstrap = bootstrap;
         this.channels = channels;
         this.loop = loop;
-        this.first = new Route(any, channels, loop);
+        this.first = new Route(bootstrap, channels, loop);
         all.add(first);
     }
 
@@ -56,7 +56,7 @@ public final class Routes {
 
     Route of(int shard) {
         while (all.size() <= shard) {
-            Route route = new Route(any, channels, loop);
+            Route route = new Route(bootstrap, channels, loop);
             all.add(route);
             begin(route, all.size() - 1);
         }
@@ -70,7 +70,7 @@ public final class Routes {
      */
     Route ofConsumers(String name) {
         return coordinators.computeIfAbsent(name, coordinator -> {
-            Route route = new Route(any, channels, loop);
+            Route route = new Route(bootstrap, channels, loop);
             begin(route, coordinatorShardOf(coordinator));
             return route;
         });
@@ -78,9 +78,9 @@ public final class Routes {
 
     private void begin(Route route, int shard) {
         if (latest != null) {
-            notifyListener(route, shard);
-        } else if (isKnown) {
-            route.known();
+            updateRoute(route, shard);
+        } else if (hasStoppedWaiting) {
+            route.stopWaiting();
         }
     }
 
@@ -94,28 +94,28 @@ public final class Routes {
         return latest != null && latest.getSpreadsReaders();
     }
 
-    void learn(Leader leader) {
+    void updateLeaders(Leader leader) {
         latest = leader;
         for (int shard = 0; shard < all.size(); shard++) {
-            notifyListener(all.get(shard), shard);
+            updateRoute(all.get(shard), shard);
         }
-        coordinators.forEach((name, route) -> notifyListener(route, coordinatorShardOf(name)));
+        coordinators.forEach((name, route) -> updateRoute(route, coordinatorShardOf(name)));
     }
 
     /**
      * Updates the route with its shard's leader. Uses the leader of shard 0 if the latest update does not list the
      * shard.
      */
-    private void notifyListener(Route route, int shard) {
-        boolean isToldOf = shard > 0 && shard <= latest.getOthersCount();
-        String nodeId = isToldOf ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
-        String address = isToldOf ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();
+    private void updateRoute(Route route, int shard) {
+        boolean isListed = shard > 0 && shard <= latest.getOthersCount();
+        String nodeId = isListed ? latest.getOthers(shard - 1).getNodeId() : latest.getNodeId();
+        String address = isListed ? latest.getOthers(shard - 1).getGrpcAddress() : latest.getGrpcAddress();
         if (nodeId.isEmpty()) {
             // The server knows no leader for this shard. Keep the route's current channel, because the previous leader
             // may still be the leader.
-            route.known();
+            route.stopWaiting();
         } else {
-            route.leaderIs(address);
+            route.setLeader(address);
         }
     }
 
@@ -123,15 +123,15 @@ public final class Routes {
      * Lets streams that are waiting for leader discovery open on their route's current channel. Called when the
      * {@code WatchLeader} call has ended, because no leader update will arrive soon.
      */
-    void known() {
-        isKnown = true;
-        everyRoute().forEach(Route::known);
+    void stopWaiting() {
+        hasStoppedWaiting = true;
+        everyRoute().forEach(Route::stopWaiting);
     }
 
     /** Reconnects the bootstrap channel and restarts its streams, because its server has stopped responding. */
-    void leaveAny() {
-        any.enterIdle();
-        everyRoute().forEach(Route::leaveAny);
+    void reconnectBootstrap() {
+        bootstrap.enterIdle();
+        everyRoute().forEach(Route::restartBootstrapStreams);
     }
 
     /** Cancels the pending connection attempts to leaders. Producers, consumers and workers close their own streams. */

@@ -18,7 +18,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
 /**
- * TLS credentials that are loaded from PEM files. After {@link #readAgain}, new connections use the reloaded
+ * TLS credentials that are loaded from PEM files. After {@link #reload}, new connections use the reloaded
  * certificates.
  *
  * <p>Thread-safe.
@@ -31,7 +31,7 @@ public final class TlsFiles {
     private final Path chain;
     private final Path key;
     private final AdvancedTlsX509TrustManager trust;
-    private final AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
+    private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
 
     private TlsFiles(Path authorities, Path chain, Path key) {
         this.authorities = authorities;
@@ -70,18 +70,18 @@ public final class TlsFiles {
         if (chain != null) {
             X509Certificate[] certificates = certificates(chain);
             PrivateKey privateKey = privateKey();
-            if (!belongTogether(certificates[0], privateKey)) {
+            if (!isKeyPair(certificates[0], privateKey)) {
                 throw new IllegalArgumentException(
                         "the private key in %s does not match the first certificate in %s".formatted(key, chain));
             }
-            own.updateIdentityCredentials(certificates, privateKey);
+            keyManager.updateIdentityCredentials(certificates, privateKey);
         }
     }
 
     /**
      * Reloads the files. If a file is invalid or partly written, logs a warning and keeps its previous content in use.
      */
-    public void readAgain() {
+    public void reload() {
         try {
             read();
         } catch (IllegalArgumentException e) {
@@ -120,7 +120,7 @@ public final class TlsFiles {
                 "%s cannot be read (%s)".formatted(file, e.getClass().getSimpleName()), e);
     }
 
-    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
+    private static boolean isKeyPair(X509Certificate certificate, PrivateKey key) {
         try {
             Signature signature =
                     Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
@@ -139,7 +139,7 @@ public final class TlsFiles {
             credentials.trustManager(trust);
         }
         if (chain != null) {
-            credentials.keyManager(own);
+            credentials.keyManager(keyManager);
         }
         return credentials.build();
     }

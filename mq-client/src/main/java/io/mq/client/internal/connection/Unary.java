@@ -20,8 +20,8 @@ public final class Unary {
             // Fail immediately. The event loop has stopped, so the call would never complete.
             return CompletableFuture.failedFuture(Errors.closed("the client"));
         }
-        CompletableFuture<A> answer = new CompletableFuture<>();
-        connection.wake();
+        CompletableFuture<A> response = new CompletableFuture<>();
+        connection.resetConnectBackoff();
         ClientCall<Q, A> call = connection.channel().newCall(method, connection.unaryOptions());
         ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
             private A value;
@@ -33,14 +33,14 @@ public final class Unary {
 
             @Override
             public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
 
             @Override
             public void onCompleted() {
-                answer.complete(value);
+                response.complete(value);
             }
         });
-        return connection.callbacks().expose(answer);
+        return connection.callbacks().expose(response);
     }
 }

@@ -47,7 +47,7 @@ public final class AssignedPartition {
      * The highest offset that this consumer has asked the server to commit, excluding commits that are known to have
      * failed. The server may have committed this offset even if no response has arrived.
      */
-    long commitAsked;
+    long commitRequested;
 
     /** The total size of the batches in {@link #received}. */
     long receivedBytes;
@@ -64,7 +64,7 @@ public final class AssignedPartition {
      * Whether the consumer has dropped received batches and must fetch them again. The consumer drops batches if one is
      * corrupt, or if a paused partition buffers too much.
      */
-    boolean hasHole;
+    boolean needsRefetch;
 
     /** Whether the server has revoked the partition. No more messages are delivered after that. */
     public boolean revoked;
@@ -72,7 +72,7 @@ public final class AssignedPartition {
     /**
      * Whether a seek is in progress. Incoming batches are dropped until the server starts sending from the new offset.
      */
-    boolean soughtAway;
+    boolean seekPending;
 
     /** Whether the partition is currently queued in the {@link ReadyPartitions}. */
     boolean isQueued;
@@ -84,7 +84,7 @@ public final class AssignedPartition {
         this.position = offset;
         this.processed = offset;
         this.committed = offset;
-        this.commitAsked = offset;
+        this.commitRequested = offset;
     }
 
     /**
@@ -96,7 +96,7 @@ public final class AssignedPartition {
         generation = nextGeneration;
         expected = offset;
         committed = offset;
-        commitAsked = offset;
+        commitRequested = offset;
         if (offset > position) {
             current = null;
             position = offset;
@@ -112,11 +112,11 @@ public final class AssignedPartition {
      * range that this consumer's own commits explain: from its last confirmed commit to the highest that it has sent.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
-        return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitAsked);
+        return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitRequested);
     }
 
     /** Advances the position to {@code nextOffset}, to skip a batch with malformed records. */
-    void passOver(long nextOffset) {
+    void skipTo(long nextOffset) {
         processed = processed == position ? nextOffset : processed;
         position = nextOffset;
     }
@@ -143,10 +143,10 @@ public final class AssignedPartition {
      * the buffered batches. If dropped batches must be fetched again, the buffer is cleared and reading restarts at
      * {@link #position}.
      */
-    void expectRest() {
-        if (hasHole) {
-            credit.takeInVain(this);
-            hasHole = false;
+    void prepareRead() {
+        if (needsRefetch) {
+            credit.discard(this);
+            needsRefetch = false;
             expected = position;
         }
         expected = Math.max(expected, position);

@@ -56,34 +56,34 @@ public final class Assignments {
         lock.change(() -> {
             AssignedPartition before = suspended.remove(name);
             continued[0] = before != null && (config.group().isEmpty() || before.isContinuedBy(generation, offset));
-            AssignedPartition present;
+            AssignedPartition assignment;
             if (continued[0]) {
-                present = before;
+                assignment = before;
                 before.resume(generation, offset);
             } else {
-                present = assignAnew(name, generation, offset);
+                assignment = newAssignment(name, generation, offset);
                 if (before != null) {
                     events.add(new AssignmentEvent(Change.LOST, before));
                 }
-                if (!present.announced) {
-                    events.add(new AssignmentEvent(Change.ASSIGNED, present));
+                if (!assignment.announced) {
+                    events.add(new AssignmentEvent(Change.ASSIGNED, assignment));
                 }
             }
-            present.credit = credit;
-            assigned.put(name, present);
-            readyQueue.enter(present);
+            assignment.credit = credit;
+            assigned.put(name, assignment);
+            readyQueue.enqueue(assignment);
         });
         return continued[0];
     }
 
-    private AssignedPartition assignAnew(TopicPartition name, long generation, long offset) {
-        AssignedPartition present = assigned.get(name);
-        if (present == null || present.revoked) {
+    private AssignedPartition newAssignment(TopicPartition name, long generation, long offset) {
+        AssignedPartition assignment = assigned.get(name);
+        if (assignment == null || assignment.revoked) {
             return new AssignedPartition(name, generation, offset);
         }
         // The server assigned a partition that this consumer already owns, which means that a seek changed the group's
         // offset. The owner is unchanged, so the rebalance listener is not notified.
-        AssignedPartition moved = move(present, offset);
+        AssignedPartition moved = move(assignment, offset);
         moved.generation = generation;
         return moved;
     }
@@ -93,7 +93,7 @@ public final class Assignments {
             AssignedPartition partition = assigned.get(name);
             if (partition != null && partition.generation == generation && !partition.revoked) {
                 partition.revoked = true;
-                partition.credit.takeInVain(partition);
+                partition.credit.discard(partition);
                 events.add(new AssignmentEvent(Change.REVOKED, partition));
             }
         });
@@ -107,7 +107,7 @@ public final class Assignments {
         lock.change(() -> {
             for (AssignedPartition partition : assigned.values()) {
                 partition.dropReceived();
-                partition.hasHole = false;
+                partition.needsRefetch = false;
                 if (!partition.revoked) {
                     suspended.put(partition.partition, partition);
                 }
@@ -121,9 +121,9 @@ public final class Assignments {
      * again.
      */
     void suspend(TopicPartition name) {
-        lock.change(() -> reading(name).ifPresent(partition -> {
-            partition.credit.takeInVain(partition);
-            partition.hasHole = false;
+        lock.change(() -> findActive(name).ifPresent(partition -> {
+            partition.credit.discard(partition);
+            partition.needsRefetch = false;
             suspended.put(name, assigned.remove(name));
         }));
     }
@@ -132,7 +132,7 @@ public final class Assignments {
      * Reports all suspended partitions as lost, and returns them. Called when it is clear that the server has not
      * assigned them to this consumer again.
      */
-    List<AssignedPartition> giveUpSuspended() {
+    List<AssignedPartition> markSuspendedLost() {
         List<AssignedPartition> lost = new ArrayList<>();
         if (lock.get(suspended::isEmpty)) {
             return lost;
@@ -155,7 +155,7 @@ public final class Assignments {
     void announce(AssignedPartition partition) {
         lock.change(() -> {
             partition.announced = true;
-            readyQueue.enter(partition);
+            readyQueue.enqueue(partition);
         });
     }
 
@@ -188,7 +188,7 @@ public final class Assignments {
     // ---- the application's progress
 
     /** Marks all messages that were delivered to the application as processed. */
-    public void settle() {
+    public void markDeliveredProcessed() {
         lock.run(() -> all().forEach(partition -> partition.processed = partition.position));
     }
 
@@ -215,13 +215,13 @@ public final class Assignments {
      * @return true if the partition was resumed, and the caller must refetch batches that the consumer has dropped
      */
     public boolean setPaused(TopicPartition name, boolean paused) {
-        boolean[] hole = new boolean[1];
+        boolean[] mustRefetch = new boolean[1];
         lock.change(() -> find(name).ifPresent(partition -> {
             partition.paused = paused;
-            hole[0] = !paused && partition.hasHole;
-            readyQueue.enter(partition);
+            mustRefetch[0] = !paused && partition.needsRefetch;
+            readyQueue.enqueue(partition);
         }));
-        return hole[0];
+        return mustRefetch[0];
     }
 
     // ---- seeks
@@ -232,25 +232,25 @@ public final class Assignments {
      * @param before the assignment at the time when the seek was requested
      * @return true if the server has not yet started sending from the new offset
      */
-    public boolean leave(AssignedPartition before, long offset) {
+    public boolean applySeek(AssignedPartition before, long offset) {
         return lock.get(() -> {
             if (assigned.get(before.partition) != before || before.revoked) {
                 return false;
             }
             AssignedPartition moved = move(before, offset);
             moved.expected = before.expected;
-            moved.soughtAway = true;
+            moved.seekPending = true;
             return true;
         });
     }
 
-    public boolean isSoughtAway(TopicPartition name) {
-        return lock.get(() -> find(name).map(partition -> partition.soughtAway).orElse(false));
+    public boolean isSeekPending(TopicPartition name) {
+        return lock.get(() -> find(name).map(partition -> partition.seekPending).orElse(false));
     }
 
     /** Replaces the assignment with a copy that starts at {@code offset}. The caller must hold the lock. */
     AssignedPartition move(AssignedPartition partition, long offset) {
-        partition.credit.takeInVain(partition);
+        partition.credit.discard(partition);
         AssignedPartition moved = partition.movedTo(offset);
         assigned.put(partition.partition, moved);
         return moved;
@@ -269,7 +269,7 @@ public final class Assignments {
     }
 
     /** Returns the partition's assignment, unless it is suspended or revoked. */
-    Optional<AssignedPartition> reading(TopicPartition name) {
+    Optional<AssignedPartition> findActive(TopicPartition name) {
         return lock.get(() -> Optional.ofNullable(assigned.get(name)).filter(partition -> !partition.revoked));
     }
 

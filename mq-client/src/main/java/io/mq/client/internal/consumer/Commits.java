@@ -48,13 +48,13 @@ final class Commits {
     }
 
     /** Removes and returns the pending commit that matches this response. Returns null if there is none. */
-    Pending answered(Committed answer) {
-        TopicPartition partition = new TopicPartition(answer.getTopic(), answer.getPartition());
+    Pending removeMatching(Committed response) {
+        TopicPartition partition = new TopicPartition(response.getTopic(), response.getPartition());
         for (Iterator<Pending> all = pending.iterator(); all.hasNext(); ) {
             Pending commit = all.next();
             if (commit.partition.equals(partition)
-                    && commit.generation == answer.getGeneration()
-                    && commit.offset == answer.getOffset()) {
+                    && commit.generation == response.getGeneration()
+                    && commit.offset == response.getOffset()) {
                 all.remove();
                 return commit;
             }

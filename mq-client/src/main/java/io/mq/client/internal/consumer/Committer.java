@@ -32,14 +32,14 @@ public final class Committer {
          * is open. It is also true while a per-shard stream reconnects: the partition keeps its generation, so the
          * commit can be sent afterwards.
          */
-        boolean takeCommitsOf(TopicPartition partition);
+        boolean canCommit(TopicPartition partition);
     }
 
     private final ConsumerConfig config;
     private final Connection connection;
     private final ConsumerLock lock;
     private final Assignments assignments;
-    private final Runnable settled;
+    private final Runnable onCommitCompleted;
     private final Commits commits = new Commits();
 
     private final Streams streams;
@@ -50,7 +50,7 @@ public final class Committer {
     /**
      * Creates a committer.
      *
-     * @param settled runs whenever a commit succeeds, fails or times out
+     * @param onCommitCompleted runs whenever a commit succeeds, fails or times out
      */
     Committer(
             ConsumerConfig config,
@@ -58,13 +58,13 @@ public final class Committer {
             ConsumerLock lock,
             Assignments assignments,
             Streams streams,
-            Runnable settled) {
+            Runnable onCommitCompleted) {
         this.config = config;
         this.connection = connection;
         this.lock = lock;
         this.assignments = assignments;
         this.streams = streams;
-        this.settled = settled;
+        this.onCommitCompleted = onCommitCompleted;
     }
 
     void start() {
@@ -84,13 +84,13 @@ public final class Committer {
             return outcome;
         }
         Pending commit = new Pending(partition.partition, partition.generation, offset, outcome);
-        lock.run(() -> partition.commitAsked = Math.max(partition.commitAsked, offset));
+        lock.run(() -> partition.commitRequested = Math.max(partition.commitRequested, offset));
         commits.add(commit);
         send(commit);
         ClientLoop.Timer timeout = connection.loop().after(connection.deadline(), () -> {
             if (commits.remove(commit)) {
                 fail(commit, Errors.outcomeUnknown(connection.deadline()));
-                settled.run();
+                onCommitCompleted.run();
             }
         });
         return outcome.whenComplete((done, failure) -> connection.loop().execute(timeout::cancel));
@@ -115,8 +115,8 @@ public final class Committer {
     }
 
     void commitProcessed(AssignedPartition partition) {
-        long due = lock.get(() -> partition.processed > partition.commitAsked ? partition.processed : -1);
-        if (due >= 0 && streams.takeCommitsOf(partition.partition)) {
+        long due = lock.get(() -> partition.processed > partition.commitRequested ? partition.processed : -1);
+        if (due >= 0 && streams.canCommit(partition.partition)) {
             // A failure can be ignored, because the next commit covers the same messages.
             CompletableFuture<Long> unused = commit(partition, due);
         }
@@ -124,17 +124,17 @@ public final class Committer {
 
     // ---- events from the server
 
-    void answered(Committed answer) {
-        Pending commit = commits.answered(answer);
+    void onResponse(Committed response) {
+        Pending commit = commits.removeMatching(response);
         if (commit == null) {
             return;
         }
-        if (answer.hasFailed()) {
-            fail(commit, Errors.of(answer.getFailed()));
+        if (response.hasFailed()) {
+            fail(commit, Errors.of(response.getFailed()));
         } else {
-            succeed(commit, answer.getCommittedOffset());
+            succeed(commit, response.getCommittedOffset());
         }
-        settled.run();
+        onCommitCompleted.run();
     }
 
     /** Resends the pending commits after the partition was assigned again under a new generation. */
@@ -152,7 +152,7 @@ public final class Committer {
     /** Fails the commits from earlier streams, because this consumer has lost the partition. */
     void lost(TopicPartition partition) {
         failAll(commits.removeLost(partition, streams.of(partition)), Errors.partitionLost(partition));
-        settled.run();
+        onCommitCompleted.run();
     }
 
     // ---- outcomes
@@ -173,7 +173,7 @@ public final class Committer {
         lock.run(() -> assignments
                 .find(commit.partition)
                 .filter(partition -> !why.isOutcomeUnknown())
-                .ifPresent(partition -> partition.commitAsked = partition.committed));
+                .ifPresent(partition -> partition.commitRequested = partition.committed));
         commit.outcome.completeExceptionally(why);
     }
 

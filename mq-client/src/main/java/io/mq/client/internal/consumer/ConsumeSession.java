@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  * The client side of the consume protocol for one consumer, across reconnects. In a cluster with several shards, this
  * session's stream carries only group membership and assignments, and the messages arrive through {@link ShardStreams}.
  *
- * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #makeRoomBeside}.
+ * <p>Confined to the event loop, except for {@link #start}, {@link #renewCredit} and {@link #reclaimPausedCredit}.
  */
 public final class ConsumeSession
         implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall>, Committer.Streams {
@@ -53,20 +53,20 @@ public final class ConsumeSession
     private final CreditTracker credit;
     private final Committer committer;
     private final ReconnectingStream<ConsumeCall> stream;
-    private final HeartbeatMonitor silence;
+    private final HeartbeatMonitor heartbeatMonitor;
     private final ShardStreams shardStreams;
 
     /** The partitions whose progress has not been reported to the group coordinator yet. */
-    private final Set<TopicPartition> untold = new HashSet<>();
+    private final Set<TopicPartition> unreportedPartitions = new HashSet<>();
 
     /** The revoked partitions that will be released as soon as their pending commits have completed. */
     private final Set<AssignedPartition> toRelease = new HashSet<>();
 
     /**
-     * Lets a closing consumer wait for its commits: completes when none are pending. Null until {@link #settle} is
+     * Lets a closing consumer wait for its commits: completes when none are pending. Null until {@link #drainCommits} is
      * called.
      */
-    private CompletableFuture<Void> ending;
+    private CompletableFuture<Void> commitsDrained;
 
     private Optional<String> consumerId;
 
@@ -74,7 +74,7 @@ public final class ConsumeSession
      * Whether the current stream is a reconnect of a consumer without a group. A stream has one start offset for all
      * partitions, so such a consumer requests the lowest of its positions and skips the messages it already delivered.
      */
-    private boolean wentOnAlone;
+    private boolean resumedWithoutGroup;
 
     /** Whether messages arrive on per-shard streams. Once true, this never becomes false again. */
     private boolean hasShardStreams;
@@ -90,9 +90,9 @@ public final class ConsumeSession
         this.assignments = assignments;
         this.buffer = buffer;
         this.credit = new CreditTracker(config, lock, 1);
-        this.committer = new Committer(config, connection, lock, assignments, this, this::settled);
+        this.committer = new Committer(config, connection, lock, assignments, this, this::onCommitCompleted);
         this.stream = new ReconnectingStream<>(connection, this);
-        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
         this.shardStreams =
                 new ShardStreams(config, connection, new ShardStreams.Parts(this, lock, assignments, buffer));
         this.consumerId = config.consumerId();
@@ -129,7 +129,7 @@ public final class ConsumeSession
         shardStreams.rejoin().ifPresent(init::setRejoin);
         call.start(init.build());
         if (!hasShardStreams) {
-            call.send(credit.begin(List.of()));
+            call.send(credit.initialGrant(List.of()));
         }
     }
 
@@ -138,11 +138,11 @@ public final class ConsumeSession
         if (hasShardStreams) {
             return shardStreams.of(partition).map(ShardStream::openCall).orElse(null);
         }
-        return stream.isOpen() ? stream.present() : null;
+        return stream.isOpen() ? stream.currentCall() : null;
     }
 
     @Override
-    public boolean takeCommitsOf(TopicPartition partition) {
+    public boolean canCommit(TopicPartition partition) {
         return hasShardStreams ? shardStreams.of(partition).isPresent() : stream.isOpen();
     }
 
@@ -156,8 +156,8 @@ public final class ConsumeSession
                 : assignments.all().stream()
                         .mapToLong(partition -> partition.position)
                         .min();
-        wentOnAlone = lowest.isPresent();
-        if (wentOnAlone && hasShardStreams) {
+        resumedWithoutGroup = lowest.isPresent();
+        if (resumedWithoutGroup && hasShardStreams) {
             // Each per-shard stream resumes its partitions at their own offsets. The position returned here affects
             // only partitions that were added to the topic in the meantime, and those must be read from the start.
             return StartFrom.earliest().toProto();
@@ -169,10 +169,10 @@ public final class ConsumeSession
 
     @Override
     public void received(ConsumeCall from, Event event) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        silence.heard();
+        heartbeatMonitor.onMessageReceived();
         if (event.batches() != null) {
             buffer.receive(event.batches(), credit);
             giveCredit();
@@ -183,7 +183,7 @@ public final class ConsumeSession
             case READY -> stream.opened(() -> opened(response.getReady()));
             case ASSIGNED -> assigned(response.getAssigned());
             case REVOKED -> revoked(response.getRevoked());
-            case COMMITTED -> committer.answered(response.getCommitted());
+            case COMMITTED -> committer.onResponse(response.getCommitted());
             case HEARTBEAT -> heartbeat();
             // Batches were handled above, and only queue workers get LEASED and SETTLED. Unknown responses are ignored.
             case BATCHES, LEASED, SETTLED, RESPONSE_NOT_SET -> {}
@@ -191,7 +191,7 @@ public final class ConsumeSession
     }
 
     private void opened(ConsumeReady ready) {
-        silence.start(ready);
+        heartbeatMonitor.start(ready);
         consumerId = config.group().map(group -> ready.getConsumerId());
         if (hasShardStreams) {
             shardStreams.joined(ready);
@@ -200,10 +200,10 @@ public final class ConsumeSession
 
     @Override
     public void ended(ConsumeCall from, MqException why) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        if (stream.isWorthAnotherCall(why) || mayHaveFencedItself(why)) {
+        if (stream.shouldReconnect(why) || mayHaveFencedItself(why)) {
             stream.lost(why);
         } else {
             shutDown(why);
@@ -220,7 +220,7 @@ public final class ConsumeSession
      */
     private boolean mayHaveFencedItself(MqException why) {
         return why.reason().equals(Reasons.MEMBER_FENCED)
-                && (config.consumerId().isEmpty() || stream.tryBlameStray());
+                && (config.consumerId().isEmpty() || stream.tryAttributeToAbandonedCall());
     }
 
     /** Replaces the stream with a new one, which starts at the committed offsets. */
@@ -232,9 +232,9 @@ public final class ConsumeSession
     }
 
     /** Asks the server to resend the batches that the consumer dropped because of corruption or a paused partition. */
-    public void fillHoles(String why) {
+    public void refetchDropped(String why) {
         if (hasShardStreams) {
-            shardStreams.fillHoles();
+            shardStreams.refetchDropped();
         } else {
             restart(why);
         }
@@ -242,7 +242,7 @@ public final class ConsumeSession
 
     @Override
     public void interrupted() {
-        silence.stop();
+        heartbeatMonitor.stop();
         if (!hasShardStreams) {
             suspend();
         }
@@ -254,7 +254,7 @@ public final class ConsumeSession
      * would cause a rebalance.
      */
     @Override
-    public boolean mindsDetours() {
+    public boolean prefersDirectConnection() {
         return !hasShardStreams;
     }
 
@@ -269,19 +269,19 @@ public final class ConsumeSession
      * position, but cannot observe it, because messages on per-shard streams bypass the coordinator.
      */
     void progressed(TopicPartition partition) {
-        if (config.group().isPresent() && untold.add(partition) && untold.size() == 1) {
-            ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::tellProgress);
+        if (config.group().isPresent() && unreportedPartitions.add(partition) && unreportedPartitions.size() == 1) {
+            ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::reportProgress);
         }
     }
 
-    private void tellProgress() {
+    private void reportProgress() {
         if (stream.isOpen()) {
-            untold.forEach(name -> assignments
-                    .reading(name)
+            unreportedPartitions.forEach(name -> assignments
+                    .findActive(name)
                     .map(AssignedPartition::toPosition)
-                    .ifPresent(stream.present()::sendProgress));
+                    .ifPresent(stream.currentCall()::sendProgress));
         }
-        untold.clear();
+        unreportedPartitions.clear();
     }
 
     // ---- events from the server
@@ -293,7 +293,7 @@ public final class ConsumeSession
             return;
         }
         long generation = assigned.getGeneration();
-        if (wentOnAlone
+        if (resumedWithoutGroup
                 && assigned.getOffset() > 0
                 && assignments.find(partition).isEmpty()) {
             assignments.assign(partition, generation, 0, credit);
@@ -324,7 +324,7 @@ public final class ConsumeSession
 
     private void heartbeat() {
         shardStreams.suspendUnconfirmed();
-        for (AssignedPartition lost : assignments.giveUpSuspended()) {
+        for (AssignedPartition lost : assignments.markSuspendedLost()) {
             shardStreams.forget(lost.partition);
             committer.lost(lost.partition);
         }
@@ -343,7 +343,7 @@ public final class ConsumeSession
         assignments.forget(partition);
         if (hasShardStreams || stream.isOpen()) {
             toRelease.add(partition);
-            settled();
+            onCommitCompleted();
         }
     }
 
@@ -351,17 +351,17 @@ public final class ConsumeSession
      * Called when a commit completes. Releases the partitions that were waiting for their commits, and lets a pending
      * close proceed.
      */
-    private void settled() {
+    private void onCommitCompleted() {
         for (AssignedPartition partition : List.copyOf(toRelease)) {
             if (!committer.hasPending(partition) && toRelease.remove(partition)) {
                 shardStreams.forget(partition.partition);
                 if (stream.isOpen()) {
-                    stream.present().release(partition.partition, partition.generation);
+                    stream.currentCall().release(partition.partition, partition.generation);
                 }
             }
         }
-        if (ending != null && committer.isIdle()) {
-            ending.complete(null);
+        if (commitsDrained != null && committer.isIdle()) {
+            commitsDrained.complete(null);
         }
     }
 
@@ -381,8 +381,8 @@ public final class ConsumeSession
      * the paused partitions buffer too much, drops their batches and returns the credit to the server. Called after
      * {@code partition} is paused or resumed. Thread-safe.
      */
-    public void makeRoomBeside(TopicPartition partition) {
-        buffer.makeRoomBeside(partition);
+    public void reclaimPausedCredit(TopicPartition partition) {
+        buffer.reclaimPausedCredit(partition);
         renewCredit();
     }
 
@@ -390,34 +390,34 @@ public final class ConsumeSession
         if (hasShardStreams) {
             shardStreams.giveCredit();
         } else if (stream.isOpen()) {
-            credit.poll().ifPresent(stream.present()::send);
+            credit.poll().ifPresent(stream.currentCall()::send);
         }
     }
 
     // ---- shutdown
 
     /** Returns a future that completes when no commits are pending. */
-    public CompletableFuture<Void> settle() {
-        ending = new CompletableFuture<>();
-        settled();
-        return ending;
+    public CompletableFuture<Void> drainCommits() {
+        commitsDrained = new CompletableFuture<>();
+        onCommitCompleted();
+        return commitsDrained;
     }
 
     public void shutDown(MqException why) {
         if (stream.isClosed()) {
             return;
         }
-        silence.stop();
+        heartbeatMonitor.stop();
         shardStreams.closeAll();
-        if (ending == null
+        if (commitsDrained == null
                 && stream.firstOutcome().isDone()
                 && !stream.firstOutcome().isCompletedExceptionally()) {
             // Log the failure, because a consumer with a listener has no poll() that would throw it.
             LOG.log(Level.WARNING, "A consumer of {0} has stopped: {1}", config.topics(), why.getMessage());
         }
         committer.close(why);
-        if (ending != null) {
-            ending.complete(null);
+        if (commitsDrained != null) {
+            commitsDrained.complete(null);
         }
         assignments.close(why);
         stream.close(why, true);

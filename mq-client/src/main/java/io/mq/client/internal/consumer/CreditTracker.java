@@ -11,7 +11,7 @@ import java.util.Optional;
  * Implements credit-based flow control for one consume stream. It counts the messages and bytes consumed since the last
  * credit grant. The next grant returns that amount to the server.
  *
- * <p>Guarded by the {@link ConsumerLock}. {@link #begin}, {@link #isDue} and {@link #poll} acquire the lock themselves.
+ * <p>Guarded by the {@link ConsumerLock}. {@link #initialGrant}, {@link #isDue} and {@link #poll} acquire the lock themselves.
  */
 final class CreditTracker {
 
@@ -32,13 +32,13 @@ final class CreditTracker {
         this.lock = lock;
     }
 
-    void take(RecordBatch batch) {
+    void countConsumed(RecordBatch batch) {
         messages += batch.count();
         bytes += batch.sizeInBytes();
     }
 
     /** Counts batches that the consumer dropped on arrival as consumed, so that the server gets their credit back. */
-    void takeInVain(ReceivedBatches batches) {
+    void discard(ReceivedBatches batches) {
         messages += batches.messages();
         bytes += batches.bytes();
     }
@@ -46,7 +46,7 @@ final class CreditTracker {
     /**
      * Drops the partition's undelivered batches, and counts them as consumed so that the server gets their credit back.
      */
-    void takeInVain(AssignedPartition partition) {
+    void discard(AssignedPartition partition) {
         messages += partition.receivedMessages;
         bytes += partition.receivedBytes;
         partition.dropReceived();
@@ -58,7 +58,7 @@ final class CreditTracker {
      * to a quarter of the credit window. If they held half of it, the stream would stall, because new credit is granted
      * only after more than half of the window has been consumed.
      */
-    boolean canSpare(long keptMessages, long keptBytes) {
+    boolean isWithinPausedLimit(long keptMessages, long keptBytes) {
         return keptMessages <= windowMessages / 4 && keptBytes <= windowBytes / 4;
     }
 
@@ -66,7 +66,7 @@ final class CreditTracker {
      * Returns the initial credit for a new stream: the whole window, minus the data that these partitions still buffer
      * from the previous stream.
      */
-    Credit begin(List<AssignedPartition> partitions) {
+    Credit initialGrant(List<AssignedPartition> partitions) {
         return lock.get(() -> {
             messages = windowMessages
                     - partitions.stream()
@@ -76,7 +76,7 @@ final class CreditTracker {
                     - partitions.stream()
                             .mapToLong(partition -> partition.receivedBytes)
                             .sum();
-            return give();
+            return createGrant();
         });
     }
 
@@ -87,7 +87,7 @@ final class CreditTracker {
 
     /** Returns the credit to send and resets the counts, or returns empty if no credit is due. */
     Optional<Credit> poll() {
-        return lock.get(() -> isDue() ? Optional.of(give()) : Optional.empty());
+        return lock.get(() -> isDue() ? Optional.of(createGrant()) : Optional.empty());
     }
 
     /**
@@ -95,7 +95,7 @@ final class CreditTracker {
      * a batch larger than the credit window was still buffered when the stream opened. A negative counter is not reset,
      * so it reduces the next grant.
      */
-    private Credit give() {
+    private Credit createGrant() {
         Credit credit = Credit.newBuilder()
                 .setMessages(Math.max(0, messages))
                 .setBytes(Math.max(0, bytes))

@@ -30,13 +30,13 @@ public final class ListenerDispatcher {
      * How long a thread delivers one partition's messages before it moves on to another partition. The limit keeps a
      * slow listener from starving the other partitions.
      */
-    private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final Duration RETRY_FIRST = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
     private final MessageListener listener;
-    private final ListenerScheduler turns;
+    private final ListenerScheduler scheduler;
     private final Assignments assignments;
     private final ReceiveBuffer buffer;
     private final ConsumeSession session;
@@ -48,14 +48,14 @@ public final class ListenerDispatcher {
 
     public ListenerDispatcher(
             MessageListener listener,
-            ListenerScheduler turns,
+            ListenerScheduler scheduler,
             Assignments assignments,
             ReceiveBuffer buffer,
             ConsumeSession session,
             Connection connection,
             ConsumerEvents events) {
         this.listener = listener;
-        this.turns = turns;
+        this.scheduler = scheduler;
         this.assignments = assignments;
         this.buffer = buffer;
         this.session = session;
@@ -76,25 +76,25 @@ public final class ListenerDispatcher {
     }
 
     public boolean isIdle() {
-        return !turns.isRunning();
+        return !scheduler.isRunning();
     }
 
     private void changed() {
         AssignmentEvent event = assignments.pollEvent();
         while (event != null) {
-            take(event);
+            dispatchEvent(event);
             event = assignments.pollEvent();
         }
-        AssignedPartition ready = beginTurn();
+        AssignedPartition ready = claimPartition();
         while (ready != null) {
             AssignedPartition partition = ready;
             executor.execute(() -> run(partition, backoff()));
-            ready = beginTurn();
+            ready = claimPartition();
         }
     }
 
-    private AssignedPartition beginTurn() {
-        return stopped ? null : turns.begin();
+    private AssignedPartition claimPartition() {
+        return stopped ? null : scheduler.begin();
     }
 
     private Backoff backoff() {
@@ -104,8 +104,8 @@ public final class ListenerDispatcher {
     /**
      * Dispatches a rebalance event. A revocation or loss is deferred while the listener is running for that partition.
      */
-    private void take(AssignmentEvent event) {
-        boolean isBusy = event.change() != Change.ASSIGNED && turns.defer(event);
+    private void dispatchEvent(AssignmentEvent event) {
+        boolean isBusy = event.change() != Change.ASSIGNED && scheduler.defer(event);
         if (!isBusy) {
             rebalances.execute(() -> events.handle(event));
         }
@@ -117,14 +117,14 @@ public final class ListenerDispatcher {
             batch = stopped ? null : buffer.take(partition, MESSAGES_AT_A_TIME);
         } catch (MqException e) {
             LOG.log(Level.WARNING, "Received a corrupt batch from {0}; fetching it again", partition.partition);
-            connection.loop().execute(() -> session.fillHoles("received corrupt data"));
+            connection.loop().execute(() -> session.refetchDropped("received corrupt data"));
         }
         session.renewCredit();
         if (batch == null) {
             finished(partition);
             return;
         }
-        handIn(partition, batch, backoff);
+        deliver(partition, batch, backoff);
     }
 
     /**
@@ -134,12 +134,12 @@ public final class ListenerDispatcher {
         if (!assignments.processed(partition, rest.offset()) || stopped) {
             run(partition, backoff);
         } else {
-            handIn(partition, rest, backoff);
+            deliver(partition, rest, backoff);
         }
     }
 
-    private void handIn(AssignedPartition partition, ConsumedBatch batch, Backoff backoff) {
-        long turnStart = System.nanoTime();
+    private void deliver(AssignedPartition partition, ConsumedBatch batch, Backoff backoff) {
+        long sliceStart = System.nanoTime();
         for (ConsumedMessage message : batch) {
             try {
                 listener.onMessage(message);
@@ -159,7 +159,7 @@ public final class ListenerDispatcher {
                 executor.execute(() -> run(partition, backoff));
                 return;
             }
-            if (System.nanoTime() - turnStart > TURN_NANOS && message.offset() + 1 < batch.nextOffset()) {
+            if (System.nanoTime() - sliceStart > TIME_SLICE_NANOS && message.offset() + 1 < batch.nextOffset()) {
                 ConsumedBatch rest = batch.part(message.offset() + 1, batch.nextOffset());
                 executor.execute(() -> resume(partition, rest, backoff));
                 return;
@@ -171,7 +171,7 @@ public final class ListenerDispatcher {
     }
 
     private void finished(AssignedPartition partition) {
-        for (AssignmentEvent event : turns.end(partition)) {
+        for (AssignmentEvent event : scheduler.end(partition)) {
             rebalances.execute(() -> events.handle(event));
         }
         changed();

@@ -57,7 +57,7 @@ public final class ListenerScheduler {
     List<AssignmentEvent> end(AssignedPartition partition) {
         return lock.get(() -> {
             running.remove(partition.partition);
-            assignments.find(partition.partition).ifPresent(readyQueue::enter);
+            assignments.find(partition.partition).ifPresent(readyQueue::enqueue);
             List<AssignmentEvent> due = deferred.stream()
                     .filter(event -> event.partition() == partition)
                     .toList();

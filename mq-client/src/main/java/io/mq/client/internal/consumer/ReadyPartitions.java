@@ -13,7 +13,7 @@ public final class ReadyPartitions {
     private final Queue<AssignedPartition> queue = new ArrayDeque<>();
 
     /** Adds the partition to the end of the queue, if it has messages and is not queued already. */
-    void enter(AssignedPartition partition) {
+    void enqueue(AssignedPartition partition) {
         if (!partition.isQueued && partition.hasMessages()) {
             partition.isQueued = true;
             queue.add(partition);

@@ -42,19 +42,19 @@ public final class ReceiveBuffer {
         lock.change(() -> {
             AssignedPartition present = assignments.assigned(batches.partition());
             if (present == null || present.revoked || present.generation != batches.generation()) {
-                credit.takeInVain(batches);
+                credit.discard(batches);
                 return;
             }
-            AssignedPartition partition = atItsPlace(present, batches.fromOffset());
+            AssignedPartition partition = detectSeek(present, batches.fromOffset());
             partition.expected = batches.nextOffset();
-            if (partition.soughtAway || isTooMuch(partition, batches)) {
-                credit.takeInVain(batches);
+            if (partition.seekPending || mustDrop(partition, batches)) {
+                credit.discard(batches);
                 return;
             }
             partition.received.addAll(batches.batches());
             partition.receivedBytes += batches.bytes();
             partition.receivedMessages += batches.messages();
-            readyQueue.enter(partition);
+            readyQueue.enqueue(partition);
         });
     }
 
@@ -62,8 +62,8 @@ public final class ReceiveBuffer {
      * Detects whether the batches that start at {@code fromOffset} are the first ones after a seek. If so, replaces the
      * partition's assignment with one that starts at that offset. Returns the assignment to add the batches to.
      */
-    private AssignedPartition atItsPlace(AssignedPartition partition, long fromOffset) {
-        boolean isMoved = partition.soughtAway ? fromOffset == partition.position : fromOffset < partition.expected;
+    private AssignedPartition detectSeek(AssignedPartition partition, long fromOffset) {
+        boolean isMoved = partition.seekPending ? fromOffset == partition.position : fromOffset < partition.expected;
         return isMoved ? assignments.move(partition, fromOffset) : partition;
     }
 
@@ -72,21 +72,21 @@ public final class ReceiveBuffer {
      * reasons to drop them. Earlier batches may have been dropped, so that these would be delivered out of order. Or
      * the partition may be paused, and buffering more would use up too much of the stream's credit.
      */
-    private boolean isTooMuch(AssignedPartition partition, ReceivedBatches batches) {
-        boolean isTooMuch = partition.hasHole
-                || (partition.paused && !mayPausedKeep(partition.credit, batches.messages(), batches.bytes()));
-        partition.hasHole = isTooMuch;
-        return isTooMuch;
+    private boolean mustDrop(AssignedPartition partition, ReceivedBatches batches) {
+        boolean mustDrop = partition.needsRefetch
+                || (partition.paused && !canPausedBuffer(partition.credit, batches.messages(), batches.bytes()));
+        partition.needsRefetch = mustDrop;
+        return mustDrop;
     }
 
     /**
      * Returns whether the stream's paused partitions would stay within their credit limit if they buffered this much
      * more.
      */
-    private boolean mayPausedKeep(CreditTracker credit, long moreMessages, long moreBytes) {
+    private boolean canPausedBuffer(CreditTracker credit, long moreMessages, long moreBytes) {
         List<AssignedPartition> paused =
                 sharing(credit).filter(partition -> partition.paused).toList();
-        return credit.canSpare(
+        return credit.isWithinPausedLimit(
                 moreMessages
                         + paused.stream()
                                 .mapToLong(partition -> partition.receivedMessages)
@@ -105,19 +105,19 @@ public final class ReceiveBuffer {
      * Drops the buffered batches of paused partitions if they use up credit that active partitions need. Considers only
      * the partitions on the stream that carries the partition {@code name}.
      */
-    void makeRoomBeside(TopicPartition name) {
-        lock.run(() -> assignments.reading(name).ifPresent(partition -> makeRoom(partition.credit)));
+    void reclaimPausedCredit(TopicPartition name) {
+        lock.run(() -> assignments.findActive(name).ifPresent(partition -> dropPausedBatches(partition.credit)));
     }
 
-    private void makeRoom(CreditTracker credit) {
-        if (mayPausedKeep(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
+    private void dropPausedBatches(CreditTracker credit) {
+        if (canPausedBuffer(credit, 0, 0) || sharing(credit).allMatch(partition -> partition.paused)) {
             return;
         }
         sharing(credit)
                 .filter(partition -> partition.paused && !partition.received.isEmpty())
                 .forEach(partition -> {
-                    credit.takeInVain(partition);
-                    partition.hasHole = true;
+                    credit.discard(partition);
+                    partition.needsRefetch = true;
                 });
     }
 
@@ -134,7 +134,7 @@ public final class ReceiveBuffer {
         while (next != null) {
             AssignedPartition partition = next;
             ConsumedBatch taken = take(partition, messagesMax);
-            lock.run(() -> readyQueue.enter(partition));
+            lock.run(() -> readyQueue.enqueue(partition));
             if (taken != null) {
                 return taken;
             }
@@ -161,7 +161,7 @@ public final class ReceiveBuffer {
         while (next != null) {
             // Verify and decompress outside the lock, so that the event loop can keep adding batches.
             ConsumedBatch opened = next.opened() == null ? open(partition, next) : next.opened();
-            ConsumedBatch taken = opened == null ? null : lock.get(() -> handOut(partition, opened, messagesMax));
+            ConsumedBatch taken = opened == null ? null : lock.get(() -> takeMessages(partition, opened, messagesMax));
             if (taken != null) {
                 return taken;
             }
@@ -178,7 +178,7 @@ public final class ReceiveBuffer {
             RecordBatch received = partition.received.remove();
             partition.receivedBytes -= received.sizeInBytes();
             partition.receivedMessages -= received.count();
-            partition.credit.take(received);
+            partition.credit.countConsumed(received);
             // After a reconnect, the server may resend batches that the application has already received. Skip those.
             if (received.nextOffset() > partition.position) {
                 return new Next(null, received, partition.position);
@@ -194,8 +194,8 @@ public final class ReceiveBuffer {
         } catch (MqException e) {
             // The batch is corrupt and will be fetched again. Drop the later batches too, to keep delivery in order.
             lock.run(() -> {
-                partition.credit.takeInVain(partition);
-                partition.hasHole = true;
+                partition.credit.discard(partition);
+                partition.needsRefetch = true;
             });
             throw e;
         } catch (InvalidBatchException e) {
@@ -206,12 +206,12 @@ public final class ReceiveBuffer {
                     next.received().nextOffset() - 1,
                     partition.partition,
                     e.getMessage());
-            lock.run(() -> partition.passOver(next.received().nextOffset()));
+            lock.run(() -> partition.skipTo(next.received().nextOffset()));
             return null;
         }
     }
 
-    private ConsumedBatch handOut(AssignedPartition partition, ConsumedBatch opened, int messagesMax) {
+    private ConsumedBatch takeMessages(AssignedPartition partition, ConsumedBatch opened, int messagesMax) {
         if (partition.revoked || !assignments.isKnown(partition)) {
             return null;
         }

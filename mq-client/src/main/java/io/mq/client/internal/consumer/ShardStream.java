@@ -36,14 +36,14 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
     private final ConsumeInit init;
     private final CreditTracker credit;
     private final ReconnectingStream<ConsumeCall> stream;
-    private final HeartbeatMonitor silence;
+    private final HeartbeatMonitor heartbeatMonitor;
     private final Set<TopicPartition> partitions = new HashSet<>();
 
     /**
      * The number of unconfirmed read requests for each partition. A read request tells the server from which offset to
      * send. Batches that arrive before the confirmation were sent for an earlier request, so they are dropped.
      */
-    private final Map<TopicPartition, Integer> unanswered = new HashMap<>();
+    private final Map<TopicPartition, Integer> pendingReads = new HashMap<>();
 
     ShardStream(ShardStreams.Parts consumer, Connection connection, ConsumeInit init, CreditTracker credit) {
         this.consumer = consumer;
@@ -51,7 +51,7 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         this.init = init;
         this.credit = credit;
         this.stream = new ReconnectingStream<>(connection, this);
-        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
     }
 
     void open() {
@@ -64,7 +64,7 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
 
     /** Returns the current call if the leader has accepted it, and otherwise null. */
     ConsumeCall openCall() {
-        return stream.isOpen() ? stream.present() : null;
+        return stream.isOpen() ? stream.currentCall() : null;
     }
 
     /** Starts reading a newly assigned partition. */
@@ -77,21 +77,21 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
 
     private void read(TopicPartition name) {
         Optional<Position> from = consumer.lock()
-                .get(() -> consumer.assignments().reading(name).map(partition -> {
-                    partition.expectRest();
+                .get(() -> consumer.assignments().findActive(name).map(partition -> {
+                    partition.prepareRead();
                     return partition.toPosition();
                 }));
         from.ifPresent(position -> {
-            unanswered.merge(name, 1, Integer::sum);
-            stream.present().read(position);
+            pendingReads.merge(name, 1, Integer::sum);
+            stream.currentCall().read(position);
         });
     }
 
     /** Asks the leader to resend the batches that the consumer dropped because of corruption or a paused partition. */
-    void fillHoles() {
+    void refetchDropped() {
         if (stream.isOpen()) {
-            reading().stream()
-                    .filter(partition -> consumer.lock().get(() -> partition.hasHole))
+            activePartitions().stream()
+                    .filter(partition -> consumer.lock().get(() -> partition.needsRefetch))
                     .forEach(partition -> read(partition.partition));
             giveCredit();
         }
@@ -100,7 +100,7 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
     /** Asks the leader to stop sending the partition. The leader still accepts commits for it. */
     void stop(AssignedPartition partition) {
         if (stream.isOpen()) {
-            stream.present().release(partition.partition, partition.generation);
+            stream.currentCall().release(partition.partition, partition.generation);
         }
     }
 
@@ -110,15 +110,15 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         return partitions.isEmpty();
     }
 
-    List<AssignedPartition> reading() {
+    List<AssignedPartition> activePartitions() {
         return partitions.stream()
-                .flatMap(name -> consumer.assignments().reading(name).stream())
+                .flatMap(name -> consumer.assignments().findActive(name).stream())
                 .toList();
     }
 
     void giveCredit() {
         if (stream.isOpen()) {
-            credit.poll().ifPresent(stream.present()::send);
+            credit.poll().ifPresent(stream.currentCall()::send);
         }
     }
 
@@ -134,10 +134,10 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
 
     @Override
     public void received(ConsumeCall from, Event event) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        silence.heard();
+        heartbeatMonitor.onMessageReceived();
         ConsumeResponse response = event.response();
         if (response == null) {
             receive(event.batches());
@@ -146,24 +146,24 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         } else if (response.hasAssigned()) {
             TopicPartition name = new TopicPartition(
                     response.getAssigned().getTopic(), response.getAssigned().getPartition());
-            unanswered.computeIfPresent(name, (same, reads) -> reads == 1 ? null : reads - 1);
+            pendingReads.computeIfPresent(name, (same, reads) -> reads == 1 ? null : reads - 1);
         } else if (response.hasCommitted()) {
-            consumer.session().committer().answered(response.getCommitted());
+            consumer.session().committer().onResponse(response.getCommitted());
         }
     }
 
     private void opened(ConsumeReady ready) {
-        silence.start(ready);
+        heartbeatMonitor.start(ready);
         for (TopicPartition name : partitions) {
             read(name);
             consumer.session().committer().sendAgain(name);
         }
-        stream.present().send(credit.begin(reading()));
+        stream.currentCall().send(credit.initialGrant(activePartitions()));
     }
 
     private void receive(ReceivedBatches batches) {
-        if (unanswered.containsKey(batches.partition())) {
-            consumer.lock().run(() -> credit.takeInVain(batches));
+        if (pendingReads.containsKey(batches.partition())) {
+            consumer.lock().run(() -> credit.discard(batches));
         } else {
             consumer.buffer().receive(batches, credit);
             consumer.session().progressed(batches.partition());
@@ -173,12 +173,12 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
 
     @Override
     public void ended(ConsumeCall from, MqException why) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
         if (why.reason().equals(Reasons.SUBSCRIBER_STALLED)) {
             consumer.session().restart("returning unread messages so that other members can receive them");
-        } else if (Errors.isRetryable(why.code()) || stream.isSignInOver(why)) {
+        } else if (Errors.isRetryable(why.code()) || stream.isAuthenticationExpired(why)) {
             stream.lost(why);
         } else {
             consumer.session().shutDown(why);
@@ -187,12 +187,12 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
 
     @Override
     public void interrupted() {
-        silence.stop();
-        unanswered.clear();
+        heartbeatMonitor.stop();
+        pendingReads.clear();
     }
 
     void close() {
-        silence.stop();
+        heartbeatMonitor.stop();
         stream.close(Errors.closed("the stream"), true);
     }
 }

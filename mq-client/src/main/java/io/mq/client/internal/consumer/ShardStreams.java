@@ -56,7 +56,7 @@ final class ShardStreams {
      */
     Optional<Rejoin> rejoin() {
         List<Position> held = byShard.values().stream()
-                .flatMap(shardStream -> shardStream.reading().stream())
+                .flatMap(shardStream -> shardStream.activePartitions().stream())
                 .map(AssignedPartition::toPosition)
                 .toList();
         return membership == null
@@ -73,7 +73,7 @@ final class ShardStreams {
         long generation = assigned.getGeneration();
         unconfirmed.remove(name);
         if (assignments
-                .reading(name)
+                .findActive(name)
                 .filter(partition -> partition.generation == generation)
                 .isPresent()) {
             consumer.session().progressed(name);
@@ -120,7 +120,7 @@ final class ShardStreams {
     /** Asks the shard's leader to stop sending messages of this partition. */
     void stop(TopicPartition name) {
         assignments
-                .reading(name)
+                .findActive(name)
                 .ifPresent(partition -> of(name).ifPresent(shardStream -> shardStream.stop(partition)));
     }
 
@@ -149,8 +149,8 @@ final class ShardStreams {
         }
     }
 
-    void fillHoles() {
-        byShard.values().forEach(ShardStream::fillHoles);
+    void refetchDropped() {
+        byShard.values().forEach(ShardStream::refetchDropped);
     }
 
     boolean isCreditDue() {

@@ -20,7 +20,7 @@ public final class BufferBudget {
 
     /**
      * The number of threads that wait for free bytes. A thread increments this before its last check of the free bytes,
-     * so it cannot miss the wake-up from a concurrent {@link #giveBack}.
+     * so it cannot miss the wake-up from a concurrent {@link #release}.
      */
     private volatile int waiting;
 
@@ -34,7 +34,7 @@ public final class BufferBudget {
     /**
      * Reserves bytes without waiting. Always succeeds if the buffer is empty, so that an oversized message can be sent.
      */
-    public boolean tryTake(long bytes) {
+    public boolean tryReserve(long bytes) {
         long now = left.get();
         while (now >= bytes || now == bytesMax) {
             if (left.compareAndSet(now, now - bytes)) {
@@ -51,8 +51,8 @@ public final class BufferBudget {
      * @return false if the wait timed out or the budget was closed
      */
     @SuppressWarnings("NonAtomicVolatileUpdate") // The waiter count is written only while the lock is held.
-    public boolean take(long bytes, Duration atMost) throws InterruptedException {
-        if (tryTake(bytes)) {
+    public boolean reserve(long bytes, Duration atMost) throws InterruptedException {
+        if (tryReserve(bytes)) {
             return true;
         }
         long nanos = atMost.toNanos();
@@ -62,10 +62,10 @@ public final class BufferBudget {
         lock.lockInterruptibly();
         try {
             waiting = waiting + 1;
-            boolean taken = tryTake(bytes);
+            boolean taken = tryReserve(bytes);
             while (!taken && nanos > 0 && !closed) {
                 nanos = freed.awaitNanos(nanos);
-                taken = tryTake(bytes);
+                taken = tryReserve(bytes);
             }
             return taken;
         } finally {
@@ -74,7 +74,7 @@ public final class BufferBudget {
         }
     }
 
-    public void giveBack(long bytes) {
+    public void release(long bytes) {
         left.addAndGet(bytes);
         if (waiting > 0) {
             wakeAll();
@@ -95,7 +95,7 @@ public final class BufferBudget {
         }
     }
 
-    public long taken() {
+    public long reservedBytes() {
         return bytesMax - left.get();
     }
 

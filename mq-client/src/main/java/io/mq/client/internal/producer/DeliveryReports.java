@@ -45,7 +45,7 @@ final class DeliveryReports {
     }
 
     private void report(PendingBatch batch, PendingBatch.Outcome outcome) {
-        budget.giveBack(batch.budgetBytes());
+        budget.release(batch.budgetBytes());
         batch.resolve(outcome);
         callbacks.execute(() -> {
             reporting = Thread.currentThread();
@@ -63,15 +63,15 @@ final class DeliveryReports {
      * Completes the future {@code reported} when all outstanding send callbacks have run. These are the callbacks that
      * are already queued, and those of the {@code unresolved} batches, which have no result yet.
      */
-    void whenTold(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
+    void whenReported(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);
-        Runnable one = () -> {
+        Runnable countDown = () -> {
             if (left.decrementAndGet() == 0) {
                 reported.complete(null);
             }
         };
-        unresolved.forEach(batch -> batch.onEnd(one));
+        unresolved.forEach(batch -> batch.onEnd(countDown));
         // The executor is serial, so this runs after the callbacks that are already queued.
-        callbacks.execute(one);
+        callbacks.execute(countDown);
     }
 }

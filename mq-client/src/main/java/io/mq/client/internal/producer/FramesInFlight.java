@@ -23,7 +23,7 @@ final class FramesInFlight {
     }
 
     /** Returns whether the batch fits into the window. A batch of any size fits if nothing is in flight. */
-    boolean hasRoomFor(PendingBatch batch) {
+    boolean fitsInWindow(PendingBatch batch) {
         return bytes == 0 || bytes + batch.records().sizeInBytes() <= windowBytes;
     }
 

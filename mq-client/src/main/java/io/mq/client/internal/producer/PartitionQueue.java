@@ -73,7 +73,7 @@ public final class PartitionQueue {
         if (filled == null) {
             return wake;
         }
-        filled.seal(builders);
+        filled.build(builders);
         return true;
     }
 
@@ -87,7 +87,7 @@ public final class PartitionQueue {
     PendingBatch poll(boolean evenIfOpen) {
         PendingBatch next = full.peek();
         if (next != null) {
-            return next.isSealed() ? full.poll() : null;
+            return next.isBuilt() ? full.poll() : null;
         }
         if (!evenIfOpen) {
             return null;
@@ -104,7 +104,7 @@ public final class PartitionQueue {
                 return null;
             }
         }
-        next.seal(builders);
+        next.build(builders);
         return next;
     }
 
@@ -114,12 +114,12 @@ public final class PartitionQueue {
     List<PendingBatch> pollOlderThan(long nanoTime) {
         List<PendingBatch> old = new ArrayList<>();
         PendingBatch first = full.peek();
-        while (first != null && first.isSealed() && first.sinceNanos() - nanoTime < 0) {
+        while (first != null && first.isBuilt() && first.createdNanos() - nanoTime < 0) {
             old.add(full.poll());
             first = full.peek();
         }
         synchronized (lock) {
-            if (full.isEmpty() && open != null && open.sinceNanos() - nanoTime < 0) {
+            if (full.isEmpty() && open != null && open.createdNanos() - nanoTime < 0) {
                 old.add(open);
                 open = null;
             }

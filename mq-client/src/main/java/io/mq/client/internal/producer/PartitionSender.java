@@ -35,7 +35,7 @@ public final class PartitionSender {
     private final AtomicBoolean woken = new AtomicBoolean();
 
     /** The number of batches in {@code inFlight} that have no result yet. */
-    private int unanswered;
+    private int pendingResults;
 
     /** The sequence number for the first record of the next batch. */
     private int nextSequence;
@@ -107,7 +107,7 @@ public final class PartitionSender {
     /**
      * Puts back the batch that {@link #next} returned, because it does not fit into the server's flow control window.
      */
-    void giveBack(PendingBatch batch) {
+    void putBack(PendingBatch batch) {
         resend.addFirst(batch);
     }
 
@@ -121,12 +121,12 @@ public final class PartitionSender {
         batch.uncertain = true;
         batch.answered = false;
         inFlight.add(batch);
-        unanswered++;
+        pendingResults++;
     }
 
     /** Records that the server has stored the batch. */
     void stored(PendingBatch batch) {
-        unanswered--;
+        pendingResults--;
         inFlight.remove(batch);
         int end = batch.baseSequence + batch.count();
         if (end - storedSequence > 0) {
@@ -135,10 +135,10 @@ public final class PartitionSender {
     }
 
     /** Records that the batch failed permanently and will not be retried. */
-    void failedForGood(PendingBatch batch, MqException why) {
-        unanswered--;
+    void failedPermanently(PendingBatch batch, MqException why) {
+        pendingResults--;
         inFlight.remove(batch);
-        noteFailure(batch, why);
+        recordFailure(batch, why);
     }
 
     /**
@@ -147,8 +147,8 @@ public final class PartitionSender {
      *
      * @param parts batches that together contain all messages of the rejected batch, in order
      */
-    void refused(PendingBatch batch, List<PendingBatch> parts, MqException why) {
-        unanswered--;
+    void replaceWithParts(PendingBatch batch, List<PendingBatch> parts, MqException why) {
+        pendingResults--;
         List<PendingBatch> others = new ArrayList<>(inFlight);
         int place = others.indexOf(batch);
         others.remove(place);
@@ -156,18 +156,18 @@ public final class PartitionSender {
         others.addAll(place, parts);
         inFlight.clear();
         inFlight.addAll(others);
-        noteFailure(batch, why);
+        recordFailure(batch, why);
     }
 
     /** Records that the batch failed with a retryable error, and keeps it for resending. */
-    void failedForNow(PendingBatch batch, MqException why) {
-        unanswered--;
+    void failedRetryably(PendingBatch batch, MqException why) {
+        pendingResults--;
         batch.answered = true;
         batch.uncertain = batch.knownStored || why.isOutcomeUnknown();
-        noteFailure(batch, why);
+        recordFailure(batch, why);
     }
 
-    private void noteFailure(PendingBatch batch, MqException why) {
+    private void recordFailure(PendingBatch batch, MqException why) {
         if (failure == null || batch.baseSequence - failedSequence < 0) {
             failure = why;
             failedSequence = batch.baseSequence;
@@ -178,8 +178,8 @@ public final class PartitionSender {
      * Returns whether a batch has failed and all in-flight batches have a result, so that {@link #rewind} can be
      * called.
      */
-    boolean isToRewind() {
-        return failure != null && unanswered == 0;
+    boolean shouldRewind() {
+        return failure != null && pendingResults == 0;
     }
 
     /**
@@ -202,7 +202,7 @@ public final class PartitionSender {
             resend.addFirst(last);
             last = inFlight.pollLast();
         }
-        unanswered = 0;
+        pendingResults = 0;
         failure = null;
     }
 
@@ -232,15 +232,15 @@ public final class PartitionSender {
     }
 
     /** Pauses or resumes sending. */
-    void setPausing(boolean whether) {
-        pausing = whether;
+    void setPausing(boolean isPaused) {
+        pausing = isPaused;
     }
 
     /** Removes and returns all batches created before {@code nanoTime}, whether they are queued or in flight. */
     List<PendingBatch> removeOlderThan(long nanoTime) {
         List<PendingBatch> old = new ArrayList<>();
         removeOlderThan(nanoTime, inFlight, old);
-        unanswered = (int) inFlight.stream().filter(batch -> !batch.answered).count();
+        pendingResults = (int) inFlight.stream().filter(batch -> !batch.answered).count();
         removeOlderThan(nanoTime, resend, old);
         old.addAll(queue.pollOlderThan(nanoTime));
         return old;
@@ -248,7 +248,7 @@ public final class PartitionSender {
 
     private static void removeOlderThan(long nanoTime, Deque<PendingBatch> from, List<PendingBatch> old) {
         for (PendingBatch batch : from) {
-            if (batch.sinceNanos() - nanoTime < 0) {
+            if (batch.createdNanos() - nanoTime < 0) {
                 old.add(batch);
             }
         }

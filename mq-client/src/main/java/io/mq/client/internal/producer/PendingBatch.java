@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * is stored or fails.
  *
  * <p>Messages are added under the lock of the {@link PartitionQueue}. The thread that closes the batch to further
- * messages then builds it with {@link #seal}. After that, the batch is confined to the event loop.
+ * messages then builds it with {@link #build}. After that, the batch is confined to the event loop.
  */
 final class PendingBatch {
 
-    private static final int CALLBACKS_FIRST = 8;
+    private static final int INITIAL_CALLBACK_CAPACITY = 8;
 
     /** The result of a batch, which can be reported to the callback of each of its messages. */
     @FunctionalInterface
@@ -35,13 +35,13 @@ final class PendingBatch {
     }
 
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    private final long sinceNanos;
+    private final long createdNanos;
     private BatchBuilder builder;
-    private SendCallback[] callbacks = new SendCallback[CALLBACKS_FIRST];
+    private SendCallback[] callbacks = new SendCallback[INITIAL_CALLBACK_CAPACITY];
     private int count;
     private long budgetBytes;
 
-    private volatile RecordBatch sealed;
+    private volatile RecordBatch built;
 
     /** The sequence number of the batch's first record. Valid only if {@code numbered} is true. */
     int baseSequence;
@@ -61,11 +61,11 @@ final class PendingBatch {
     /** Whether the latest attempt has received a failure result, so the batch is waiting to be resent. */
     boolean answered;
 
-    private List<Runnable> endings;
+    private List<Runnable> completionTasks;
 
     PendingBatch(BatchBuilder builder, long nowNanos) {
         this.builder = builder;
-        this.sinceNanos = nowNanos;
+        this.createdNanos = nowNanos;
     }
 
     void add(Record record, SendCallback callback, long budget) {
@@ -84,19 +84,19 @@ final class PendingBatch {
         return builder.sizeInBytes();
     }
 
-    void seal(BuilderPool pool) {
+    void build(BuilderPool pool) {
         RecordBatch batch = builder.build();
-        pool.giveBack(builder);
+        pool.release(builder);
         builder = null;
-        sealed = batch;
+        built = batch;
     }
 
-    boolean isSealed() {
-        return sealed != null;
+    boolean isBuilt() {
+        return built != null;
     }
 
     RecordBatch records() {
-        return sealed;
+        return built;
     }
 
     int count() {
@@ -107,8 +107,8 @@ final class PendingBatch {
         return budgetBytes;
     }
 
-    long sinceNanos() {
-        return sinceNanos;
+    long createdNanos() {
+        return createdNanos;
     }
 
     /**
@@ -116,42 +116,42 @@ final class PendingBatch {
      * {@link #onEnd} run when both halves have completed.
      */
     List<PendingBatch> split(BuilderPool pool) {
-        List<ByteBuffer> records = sealed.records();
+        List<ByteBuffer> records = built.records();
         int middle = count / 2;
         long budgetOfFirst = budgetBytes * middle / count;
         PendingBatch first = part(records, 0, middle, budgetOfFirst, pool);
         PendingBatch second = part(records, middle, count, budgetBytes - budgetOfFirst, pool);
-        if (endings != null) {
-            List<Runnable> waiting = endings;
+        if (completionTasks != null) {
+            List<Runnable> waiting = completionTasks;
             AtomicInteger left = new AtomicInteger(2);
-            Runnable one = () -> {
+            Runnable countDown = () -> {
                 if (left.decrementAndGet() == 0) {
                     waiting.forEach(Runnable::run);
                 }
             };
-            first.onEnd(one);
-            second.onEnd(one);
+            first.onEnd(countDown);
+            second.onEnd(countDown);
         }
         resolve(Outcome.NONE);
         return List.of(first, second);
     }
 
     private PendingBatch part(List<ByteBuffer> records, int from, int to, long budget, BuilderPool pool) {
-        PendingBatch part = new PendingBatch(pool.take(), sinceNanos);
+        PendingBatch part = new PendingBatch(pool.take(), createdNanos);
         for (int i = from; i < to; i++) {
             part.add(RecordCodec.decode(records.get(i)), callbacks[i], 0);
         }
         part.budgetBytes = budget;
-        part.seal(pool);
+        part.build(pool);
         return part;
     }
 
     /** Registers a task to run after the batch is stored or has failed, and its messages' callbacks have run. */
-    void onEnd(Runnable ending) {
-        if (endings == null) {
-            endings = new ArrayList<>(1);
+    void onEnd(Runnable task) {
+        if (completionTasks == null) {
+            completionTasks = new ArrayList<>(1);
         }
-        endings.add(ending);
+        completionTasks.add(task);
     }
 
     void resolve(Outcome known) {
@@ -170,8 +170,8 @@ final class PendingBatch {
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
         }
-        if (endings != null) {
-            endings.forEach(Runnable::run);
+        if (completionTasks != null) {
+            completionTasks.forEach(Runnable::run);
         }
     }
 }

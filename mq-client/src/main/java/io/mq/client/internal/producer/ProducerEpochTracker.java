@@ -33,7 +33,7 @@ final class ProducerEpochTracker {
     }
 
     /** Creates a tracker for a randomly generated producer id. Such an id is unused, so its epoch is 0. */
-    static ProducerEpochTracker ofNewNumber() {
+    static ProducerEpochTracker forRandomId() {
         return new ProducerEpochTracker(OptionalInt.of(0));
     }
 
@@ -41,7 +41,7 @@ final class ProducerEpochTracker {
      * Creates a tracker for a producer id that the application chose. The id's epoch is unknown, so the first stream
      * skips the epoch check and fences any other producer with that id.
      */
-    static ProducerEpochTracker ofGivenNumber() {
+    static ProducerEpochTracker forExplicitId() {
         return new ProducerEpochTracker(OptionalInt.empty());
     }
 
@@ -49,13 +49,13 @@ final class ProducerEpochTracker {
      * Adds the latest known epoch to the request. The server then opens the stream only if that is still the producer's
      * epoch.
      */
-    void follow(PublishStreamInit.Builder init) {
+    void addExpectedEpoch(PublishStreamInit.Builder init) {
         attempts++;
         latest.ifPresent(init::setAfterEpoch);
     }
 
     /** Records that a stream has opened with this epoch. */
-    void begun(int epoch) {
+    void onStreamOpened(int epoch) {
         latest = OptionalInt.of(epoch);
         attempts = 0;
     }
@@ -65,7 +65,7 @@ final class ProducerEpochTracker {
      * attempt to open a stream incremented the epoch, but the producer never saw the response. In that case, this
      * method adopts the new epoch so that the next attempt can succeed.
      */
-    boolean isOvertaken(MqException refusal) {
+    boolean tryRecoverFromSelfFencing(MqException refusal) {
         if (!refusal.reason().equals(Reasons.PRODUCER_FENCED) || latest.isEmpty() || attempts < 2) {
             return false;
         }
@@ -73,7 +73,7 @@ final class ProducerEpochTracker {
         if (!Integer.toString(next).equals(refusal.metadata().get(EPOCH))) {
             return false;
         }
-        begun(next);
+        onStreamOpened(next);
         return true;
     }
 }

@@ -26,7 +26,7 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
      * The number of responses requested from gRPC. It is unlimited, because results are small and there is only one for
      * each frame in flight.
      */
-    private static final int ANSWERS_MAX = Integer.MAX_VALUE;
+    private static final int RESPONSES_MAX = Integer.MAX_VALUE;
 
     /** Receives the call's events on the event loop. */
     interface Owner {
@@ -67,7 +67,7 @@ final class PublishCall extends ClientCall.Listener<PublishStreamResponse> imple
      */
     void start(PublishStreamInit init) {
         call.start(this, new Metadata());
-        call.request(ANSWERS_MAX);
+        call.request(RESPONSES_MAX);
         call.sendMessage(PublishFrame.init(
                 PublishStreamRequest.newBuilder().setInit(init).build()));
     }

@@ -82,8 +82,8 @@ final class PublishPipeline implements PublishSession.Owner {
         this.budget = budget;
         this.builders = builders;
         ProducerEpochTracker epochs = config.producerId().isPresent()
-                ? ProducerEpochTracker.ofGivenNumber()
-                : ProducerEpochTracker.ofNewNumber();
+                ? ProducerEpochTracker.forExplicitId()
+                : ProducerEpochTracker.forRandomId();
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = new DeliveryReports(budget, connection.callbacks());
         this.retry = connection.backoff();
@@ -133,7 +133,7 @@ final class PublishPipeline implements PublishSession.Owner {
         }
         for (PartitionSender sender : senders) {
             sender.resume(next[sender.partition()]);
-            readyQueue.enter(sender);
+            readyQueue.enqueue(sender);
         }
         pump();
     }
@@ -170,7 +170,7 @@ final class PublishPipeline implements PublishSession.Owner {
     }
 
     private void takeWoken() {
-        readyQueue.enterWoken();
+        readyQueue.enqueueWoken();
         pump();
     }
 
@@ -185,11 +185,11 @@ final class PublishPipeline implements PublishSession.Owner {
             PendingBatch batch = sender.next();
             if (batch == null) {
                 readyQueue.removeFirst();
-            } else if (frames.hasRoomFor(batch)) {
+            } else if (frames.fitsInWindow(batch)) {
                 readyQueue.rotate();
                 send(sender, batch);
             } else {
-                sender.giveBack(batch);
+                sender.putBack(batch);
                 return;
             }
             sender = readyQueue.first();
@@ -250,12 +250,12 @@ final class PublishPipeline implements PublishSession.Owner {
             // server then reports which sequence number it expects next.
             session.restart("the server does not know whether a frame will be stored");
         } else if (why.isRetryable() || why.reason().equals(Reasons.SEQUENCE_GAP)) {
-            sender.failedForNow(batch, why);
+            sender.failedRetryably(batch, why);
         } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.count() > 1 && !batch.knownStored) {
             // At least one message is invalid. Split the batch to isolate it, so that the other messages are stored.
-            sender.refused(batch, batch.split(builders), why);
+            sender.replaceWithParts(batch, batch.split(builders), why);
         } else {
-            sender.failedForGood(batch, why);
+            sender.failedPermanently(batch, why);
             reports.failed(batch, batch.knownStored ? why.withUnknownOutcome() : why);
         }
     }
@@ -264,7 +264,7 @@ final class PublishPipeline implements PublishSession.Owner {
         if (closed) {
             return;
         }
-        if (sender.isToRewind()) {
+        if (sender.shouldRewind()) {
             MqException why = sender.rewind();
             if (why.reason().equals(Reasons.SEQUENCE_GAP)) {
                 // The server reported a sequence gap, although no earlier batch failed. Open a new stream to learn
@@ -276,7 +276,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 pause(sender, why.retryAfter().orElseGet(retry::next));
             }
         }
-        readyQueue.enter(sender);
+        readyQueue.enqueue(sender);
         pump();
     }
 
@@ -284,7 +284,7 @@ final class PublishPipeline implements PublishSession.Owner {
         sender.setPausing(true);
         session.whileStreaming(howLong, () -> {
             sender.setPausing(false);
-            readyQueue.enter(sender);
+            readyQueue.enqueue(sender);
             pump();
         });
     }
@@ -306,7 +306,7 @@ final class PublishPipeline implements PublishSession.Owner {
                                 : Errors.notSent(config.deliveryTimeout()));
             }
             if (!old.isEmpty()) {
-                readyQueue.enter(sender);
+                readyQueue.enqueue(sender);
             }
         }
         if (uncertain && session.isStreaming()) {
@@ -324,7 +324,7 @@ final class PublishPipeline implements PublishSession.Owner {
             for (PartitionSender sender : senders) {
                 unresolved.addAll(sender.unresolved());
             }
-            reports.whenTold(unresolved, flushed);
+            reports.whenReported(unresolved, flushed);
         });
         return flushed;
     }

@@ -81,7 +81,7 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
     public void start(PublishCall call) {
         PublishStreamInit.Builder opening = init.toBuilder().setGatherResults(true);
         if (init.getProducerId() != 0) {
-            epochs.follow(opening);
+            epochs.addExpectedEpoch(opening);
         }
         call.start(opening.build());
     }
@@ -93,32 +93,32 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
 
     @Override
     public void opened(PublishCall from, PublishStreamReady ready) {
-        if (from == stream.present()) {
-            epochs.begun(ready.getProducerEpoch());
+        if (from == stream.currentCall()) {
+            epochs.onStreamOpened(ready.getProducerEpoch());
             stream.opened(() -> owner.opened(ready));
         }
     }
 
     @Override
     public void result(PublishCall from, FrameResult result) {
-        if (from == stream.present()) {
+        if (from == stream.currentCall()) {
             owner.result(result);
         }
     }
 
     @Override
     public void ready(PublishCall from) {
-        if (from == stream.present()) {
+        if (from == stream.currentCall()) {
             owner.ready();
         }
     }
 
     @Override
     public void ended(PublishCall from, MqException why) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        if (Errors.isRetryable(why.code()) || epochs.isOvertaken(why) || stream.isSignInOver(why)) {
+        if (Errors.isRetryable(why.code()) || epochs.tryRecoverFromSelfFencing(why) || stream.isAuthenticationExpired(why)) {
             stream.lost(why);
         } else {
             owner.ended(why);
@@ -138,18 +138,18 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
     }
 
     boolean isReady() {
-        return stream.isOpen() && stream.present().isReady();
+        return stream.isOpen() && stream.currentCall().isReady();
     }
 
     void send(PublishFrame frame) {
-        stream.present().send(frame);
+        stream.currentCall().send(frame);
     }
 
     /** Runs the task after the delay, unless the current stream has ended by then. */
     void whileStreaming(Duration delay, Runnable task) {
-        PublishCall present = stream.present();
+        PublishCall currentCall = stream.currentCall();
         ClientLoop.Timer unused = connection.loop().after(delay, () -> {
-            if (present == stream.present()) {
+            if (currentCall == stream.currentCall()) {
                 task.run();
             }
         });
@@ -158,9 +158,9 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
     /**
      * Ends the current stream and stops reconnecting.
      *
-     * @param inOrder true if no frames are in flight, so that the stream can be closed gracefully
+     * @param gracefully true if no frames are in flight, so that the stream can be closed gracefully
      */
-    void close(MqException why, boolean inOrder) {
-        stream.close(why, inOrder);
+    void close(MqException why, boolean gracefully) {
+        stream.close(why, gracefully);
     }
 }

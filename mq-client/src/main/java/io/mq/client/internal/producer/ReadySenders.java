@@ -21,32 +21,32 @@ final class ReadySenders {
      */
     private final Queue<PartitionSender> woken = new ConcurrentLinkedQueue<>();
 
-    /** Whether a call to {@link #enterWoken} is already scheduled on the event loop. */
-    private final AtomicBoolean wakeUnderWay = new AtomicBoolean();
+    /** Whether a call to {@link #enqueueWoken} is already scheduled on the event loop. */
+    private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
 
     /**
      * Records that the partition has messages to send. Thread-safe.
      *
-     * @return whether the caller must schedule {@link #enterWoken} on the event loop
+     * @return whether the caller must schedule {@link #enqueueWoken} on the event loop
      */
     boolean wake(PartitionSender sender) {
         if (sender.markWoken()) {
             woken.add(sender);
         }
-        return wakeUnderWay.compareAndSet(false, true);
+        return isWakeScheduled.compareAndSet(false, true);
     }
 
-    void enterWoken() {
-        wakeUnderWay.set(false);
+    void enqueueWoken() {
+        isWakeScheduled.set(false);
         PartitionSender sender = woken.poll();
         while (sender != null) {
             sender.unmarkWoken();
-            enter(sender);
+            enqueue(sender);
             sender = woken.poll();
         }
     }
 
-    void enter(PartitionSender sender) {
+    void enqueue(PartitionSender sender) {
         if (sender.markQueued()) {
             queue.add(sender);
         }

@@ -28,7 +28,7 @@ public final class ScheduledSends {
 
     private final ProducerConfig config;
     private final Connection connection;
-    private final Set<CompletableFuture<Void>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Void>> inFlight = ConcurrentHashMap.newKeySet();
 
     public ScheduledSends(ProducerConfig config, Connection connection) {
         this.config = config;
@@ -53,16 +53,16 @@ public final class ScheduledSends {
     /**
      * Sends the request, without retrying it.
      *
-     * @param onAnswer runs before the returned future completes, on success and on failure
+     * @param onResponse runs before the returned future completes, on success and on failure
      */
     @SuppressWarnings("CollectionUndefinedEquality") // The futures are deliberately compared by identity.
-    public CompletableFuture<Scheduled> send(PublishRequest request, Runnable onAnswer) {
+    public CompletableFuture<Scheduled> send(PublishRequest request, Runnable onResponse) {
         CompletableFuture<PublishResponse> call =
                 Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
         // newIncompleteFuture() returns a CallbackFuture, on which a callback can block without deadlocking.
         CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
         CompletableFuture<Void> reported = call.handle((answer, failure) -> {
-            onAnswer.run();
+            onResponse.run();
             if (failure == null) {
                 outcome.complete(toScheduled(answer));
             } else {
@@ -70,8 +70,8 @@ public final class ScheduledSends {
             }
             return null;
         });
-        unanswered.add(reported);
-        CompletableFuture<Void> unused = reported.thenRun(() -> unanswered.remove(reported));
+        inFlight.add(reported);
+        CompletableFuture<Void> unused = reported.thenRun(() -> inFlight.remove(reported));
         return outcome;
     }
 
@@ -93,6 +93,6 @@ public final class ScheduledSends {
 
     /** Returns a future that completes when all previously sent requests have completed. */
     public CompletableFuture<Void> flush() {
-        return CompletableFuture.allOf(unanswered.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(inFlight.toArray(CompletableFuture[]::new));
     }
 }

@@ -38,7 +38,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
     @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
-    private record Layout(PartitionSender[] senders, PublishPipeline[] ways, List<PublishPipeline> pipelines) {}
+    private record Layout(PartitionSender[] senders, PublishPipeline[] pipelineByPartition, List<PublishPipeline> pipelines) {}
 
     public ShardPipelines(
             ProducerConfig config, long producerId, Connection connection, BufferBudget budget, BuilderPool builders) {
@@ -51,8 +51,8 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         pipelines.put(0, first);
     }
 
-    private PublishPipeline pipeline(int shard, Connection way) {
-        return new PublishPipeline(config, idIn(producerId, shard), shard, way, budget, builders, this);
+    private PublishPipeline pipeline(int shard, Connection target) {
+        return new PublishPipeline(config, producerIdForShard(producerId, shard), shard, target, budget, builders, this);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
      * id fence each other. The result is deterministic. The mixing function is from Steele, Lea and Flood, "Fast
      * splittable pseudorandom number generators", OOPSLA 2014.
      */
-    public static long idIn(long producerId, int shard) {
+    public static long producerIdForShard(long producerId, int shard) {
         if (producerId == 0 || shard == 0) {
             return producerId;
         }
@@ -81,23 +81,23 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     @Override
     public void opened(PublishStreamReady ready) {
         PartitionSender[] senders = new PartitionSender[ready.getPartitions()];
-        PublishPipeline[] ways = new PublishPipeline[senders.length];
+        PublishPipeline[] pipelineByPartition = new PublishPipeline[senders.length];
         if (isClosed || senders.length < layout.senders.length) {
             return;
         }
         for (int partition = 0; partition < senders.length; partition++) {
             int shard = partition < ready.getShardsCount() ? ready.getShards(partition) : 0;
-            PublishPipeline way = pipelines.get(shard);
-            if (way == null) {
-                way = pipeline(shard, connection.forShard(shard));
-                pipelines.put(shard, way);
-                CompletableFuture<Void> unused = way.start();
+            PublishPipeline target = pipelines.get(shard);
+            if (target == null) {
+                target = pipeline(shard, connection.forShard(shard));
+                pipelines.put(shard, target);
+                CompletableFuture<Void> unused = target.start();
             }
-            way.growTo(senders.length);
-            ways[partition] = way;
-            senders[partition] = way.senders()[partition];
+            target.growTo(senders.length);
+            pipelineByPartition[partition] = target;
+            senders[partition] = target.senders()[partition];
         }
-        layout = new Layout(senders, ways, List.copyOf(pipelines.values()));
+        layout = new Layout(senders, pipelineByPartition, List.copyOf(pipelines.values()));
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** Notifies the event loop that the partition has messages to send. */
     public void wake(PartitionSender sender) {
-        layout.ways[sender.partition()].wake(sender);
+        layout.pipelineByPartition[sender.partition()].wake(sender);
     }
 
     /** Returns the size at which a batch counts as full. */

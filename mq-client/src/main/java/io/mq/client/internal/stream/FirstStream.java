@@ -37,11 +37,11 @@ final class FirstStream {
     }
 
     /** Records the failure of an attempt that will be retried. */
-    void failedForNow(MqException why) {
+    void failedRetryably(MqException why) {
         lastFailure = why;
     }
 
-    void failedForGood(MqException why) {
+    void failedPermanently(MqException why) {
         timeout.cancel();
         outcome.completeExceptionally(why);
     }

@@ -9,12 +9,12 @@ import java.time.Duration;
 public final class HeartbeatMonitor {
 
     /** The server counts as unresponsive after this many heartbeat intervals without a message. */
-    private static final int SILENT_INTERVALS_MAX = 2;
+    private static final int MISSED_HEARTBEATS_MAX = 2;
 
     private final ClientLoop loop;
     private final ReconnectingStream<?> stream;
     private ClientLoop.Timer timer = () -> {};
-    private long heardNanos;
+    private long lastMessageNanos;
 
     /**
      * Creates a monitor that is not running yet.
@@ -31,15 +31,15 @@ public final class HeartbeatMonitor {
         Duration interval = Times.of(ready.getHeartbeatInterval());
         if (!interval.isZero()) {
             timer = loop.every(interval, () -> {
-                if (System.nanoTime() - heardNanos > SILENT_INTERVALS_MAX * interval.toNanos()) {
+                if (System.nanoTime() - lastMessageNanos > MISSED_HEARTBEATS_MAX * interval.toNanos()) {
                     stream.restart("the server stopped sending heartbeats");
                 }
             });
         }
     }
 
-    public void heard() {
-        heardNanos = System.nanoTime();
+    public void onMessageReceived() {
+        lastMessageNanos = System.nanoTime();
     }
 
     public void stop() {

@@ -39,7 +39,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
      * The longest time for which an abandoned call may still reach the leader. A node that forwards a call holds it
      * until a leader is elected, so this time must be longer than an election takes.
      */
-    private static final Duration STRAY_LIFETIME = Duration.ofSeconds(15);
+    private static final Duration ABANDONED_CALL_LIFETIME = Duration.ofSeconds(15);
 
     /** The operations that the stream needs from a gRPC call. */
     public interface Call {
@@ -72,7 +72,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
          * Returns whether to restart a forwarded call once the client has a direct connection to the leader. A
          * forwarded call reaches the leader through another node.
          */
-        default boolean mindsDetours() {
+        default boolean prefersDirectConnection() {
             return true;
         }
     }
@@ -99,7 +99,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
      * The times at which the client cancelled calls that the server had not accepted yet. If another node was
      * forwarding such a call, it may still reach the leader and fence the call that replaced it.
      */
-    private final Queue<Long> strayNanos = new ArrayDeque<>();
+    private final Queue<Long> abandonedCallNanos = new ArrayDeque<>();
 
     /** The pending timer: either the timeout for opening the current call, or the delay before the next call. */
     private ClientLoop.Timer timer = () -> {};
@@ -122,26 +122,26 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         first.begin(connection);
         connection.watch().start();
         connection.route().add(routeListener);
-        connection.route().whenKnown(this::call);
+        connection.route().whenReady(this::call);
     }
 
     private void call() {
         if (closed) {
             return;
         }
-        connection.wake();
+        connection.resetConnectBackoff();
         channel = connection.channel();
         C attempt = owner.create();
         call = attempt;
         timer = connection.loop().after(connection.deadline(), () -> {
-            noteGivenUp();
+            recordAbandonedCall();
             attempt.cancel("the server is not responding");
         });
         owner.start(attempt);
     }
 
     /** Returns the current call, or null if there is none. */
-    public C present() {
+    public C currentCall() {
         return call;
     }
 
@@ -162,25 +162,25 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         open = true;
         action.run();
         first.opened();
-        connection.watch().signedIn();
+        connection.watch().onAuthenticated();
     }
 
     /**
      * Returns whether the server ended an open call because the client's credentials are no longer valid. A new call
      * may succeed with fresh credentials.
      */
-    public boolean isSignInOver(MqException why) {
+    public boolean isAuthenticationExpired(MqException why) {
         return open && why.code() == Code.UNAUTHENTICATED;
     }
 
     /** Returns whether a consumer or worker should reconnect after its call ended with this error. */
-    public boolean isWorthAnotherCall(MqException why) {
-        return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isSignInOver(why);
+    public boolean shouldReconnect(MqException why) {
+        return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isAuthenticationExpired(why);
     }
 
     /** Schedules a new call after the current call failed with a retryable error. */
     public void lost(MqException why) {
-        first.failedForNow(why);
+        first.failedRetryably(why);
         if (++failures == FAILURES_LOGGED_AT) {
             LOG.log(Level.WARNING, "A stream to the server keeps failing and will be retried: {0}", why.getMessage());
         }
@@ -194,16 +194,16 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
             return;
         }
         C old = call;
-        noteGivenUp();
+        recordAbandonedCall();
         forget();
         old.cancel(why);
         callAfter(reconnect.next());
     }
 
-    private void noteGivenUp() {
-        forgetOldStrays();
+    private void recordAbandonedCall() {
+        expireAbandonedCalls();
         if (!open) {
-            strayNanos.add(System.nanoTime());
+            abandonedCallNanos.add(System.nanoTime());
         }
     }
 
@@ -211,18 +211,18 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
      * Returns whether a fencing error can be explained by a call that this stream recently abandoned, and that reached
      * the server late. Each abandoned call explains at most one error.
      */
-    public boolean tryBlameStray() {
-        forgetOldStrays();
-        return strayNanos.poll() != null;
+    public boolean tryAttributeToAbandonedCall() {
+        expireAbandonedCalls();
+        return abandonedCallNanos.poll() != null;
     }
 
-    private void forgetOldStrays() {
-        strayNanos.removeIf(nanos -> System.nanoTime() - nanos > STRAY_LIFETIME.toNanos());
+    private void expireAbandonedCalls() {
+        abandonedCallNanos.removeIf(nanos -> System.nanoTime() - nanos > ABANDONED_CALL_LIFETIME.toNanos());
     }
 
-    private void reroute(ManagedChannel silent) {
-        boolean mayStay = channel == connection.channel() || (channel == connection.any() && !owner.mindsDetours());
-        if (channel == silent || !mayStay) {
+    private void reroute(ManagedChannel unresponsive) {
+        boolean mayStay = channel == connection.channel() || (channel == connection.bootstrap() && !owner.prefersDirectConnection());
+        if (channel == unresponsive || !mayStay) {
             restart("switching to a better route to the leader");
         }
     }
@@ -242,23 +242,23 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
      * Ends the current call and stops reconnecting.
      *
      * @param why the error with which {@link #firstOutcome} fails, if it has not completed yet
-     * @param inOrder true to half-close the call instead of cancelling it. Pass true only if no responses are
+     * @param gracefully true to half-close the call instead of cancelling it. Pass true only if no responses are
      *     outstanding.
      */
-    public void close(MqException why, boolean inOrder) {
+    public void close(MqException why, boolean gracefully) {
         C last = call;
-        boolean isToFinish = open && inOrder;
+        boolean shouldHalfClose = open && gracefully;
         closed = true;
         connection.route().remove(routeListener);
         timer.cancel();
         call = null;
         open = false;
-        if (last != null && isToFinish) {
+        if (last != null && shouldHalfClose) {
             last.halfClose();
         } else if (last != null) {
             last.cancel(why.getMessage());
         }
-        first.failedForGood(why);
+        first.failedPermanently(why);
     }
 
     public boolean isClosed() {

@@ -121,12 +121,12 @@ public final class Errors {
         };
     }
 
-    private static MqException own(Code code, String reason, String message, boolean retryable, boolean unknown) {
+    private static MqException clientError(Code code, String reason, String message, boolean retryable, boolean unknown) {
         return new MqException(code, reason, message, retryable, unknown, Optional.empty(), Map.of(), null);
     }
 
     public static MqException closed(String what) {
-        return own(Code.CANCELLED, MqException.CLIENT_CLOSED, what + " is closed", false, false);
+        return clientError(Code.CANCELLED, MqException.CLIENT_CLOSED, what + " is closed", false, false);
     }
 
     /**
@@ -145,7 +145,7 @@ public final class Errors {
     }
 
     public static MqException bufferFull(long bytesMax) {
-        return own(
+        return clientError(
                 Code.RESOURCE_EXHAUSTED,
                 MqException.BUFFER_FULL,
                 "the send buffer is full: %d bytes of messages are waiting to be stored".formatted(bytesMax),
@@ -154,7 +154,7 @@ public final class Errors {
     }
 
     public static MqException notSent(Duration timeout) {
-        return own(
+        return clientError(
                 Code.DEADLINE_EXCEEDED,
                 MqException.DELIVERY_TIMEOUT,
                 "the message was not stored within %s, and will not be stored later".formatted(timeout),
@@ -163,7 +163,7 @@ public final class Errors {
     }
 
     public static MqException outcomeUnknown(Duration timeout) {
-        return own(
+        return clientError(
                 Code.DEADLINE_EXCEEDED,
                 MqException.OUTCOME_UNKNOWN,
                 "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
@@ -173,7 +173,7 @@ public final class Errors {
     }
 
     public static MqException tooLarge(long size, long sizeMax) {
-        return own(
+        return clientError(
                 Code.INVALID_ARGUMENT,
                 "MESSAGE_TOO_LARGE",
                 "the message takes %d bytes in a batch, at most %d are allowed".formatted(size, sizeMax),
@@ -182,7 +182,7 @@ public final class Errors {
     }
 
     public static MqException noPartition(String topic, int partition, int partitions) {
-        return own(
+        return clientError(
                 Code.NOT_FOUND,
                 "PARTITION_NOT_FOUND",
                 "topic %s has partitions 0 to %d, not %d".formatted(topic, partitions - 1, partition),
@@ -191,7 +191,7 @@ public final class Errors {
     }
 
     public static MqException partitionLost(TopicPartition partition) {
-        return own(
+        return clientError(
                 Code.ABORTED,
                 MqException.PARTITION_LOST,
                 partition + " is no longer assigned to this consumer; its uncommitted messages will be redelivered",
@@ -200,7 +200,7 @@ public final class Errors {
     }
 
     public static MqException corrupt(TopicPartition partition, String damage) {
-        return own(
+        return clientError(
                 Code.DATA_LOSS,
                 "CORRUPT_DATA",
                 "received a corrupt batch from %s: %s".formatted(partition, damage),

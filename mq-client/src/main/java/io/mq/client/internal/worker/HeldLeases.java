@@ -122,7 +122,7 @@ final class HeldLeases implements Settler.Owner {
     @Override
     public void settled(Lease lease, DeliveryState state, MqException failure) {
         held.remove(lease);
-        if (!lease.wasBegun()) {
+        if (!lease.wasStarted()) {
             return;
         }
         if (failure != null) {
@@ -143,7 +143,7 @@ final class HeldLeases implements Settler.Owner {
         }
     }
 
-    void dropAllNotBegun() {
+    void dropAllUnstarted() {
         held.forEach(this::drop);
     }
 
@@ -169,7 +169,7 @@ final class HeldLeases implements Settler.Owner {
     void interrupted() {
         long now = System.nanoTime();
         firstOfStream = arrived;
-        held.forEach(lease -> lease.doubt(now));
+        held.forEach(lease -> lease.markUnconfirmed(now));
         settler.interrupted();
     }
 
@@ -183,9 +183,9 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /** Abandons all leases, and reports a settlement failure for each message that the listener has started. */
-    void giveUp(MqException why) {
+    void abandonAll(MqException why) {
         settler.interrupted();
-        dropAllNotBegun();
+        dropAllUnstarted();
         for (Lease lease : List.copyOf(held)) {
             lease.message.loseLease();
             settled(lease, null, why);

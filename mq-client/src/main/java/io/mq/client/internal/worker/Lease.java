@@ -70,7 +70,7 @@ final class Lease {
         return request.setToken(token).build();
     }
 
-    synchronized boolean tryBegin(long nowNanos) {
+    synchronized boolean tryStart(long nowNanos) {
         if (phase != Phase.WAITING) {
             return false;
         }
@@ -87,7 +87,7 @@ final class Lease {
         return true;
     }
 
-    synchronized boolean wasBegun() {
+    synchronized boolean wasStarted() {
         return phase == Phase.BEGUN;
     }
 
@@ -99,7 +99,7 @@ final class Lease {
     }
 
     /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
-    synchronized void doubt(long nowNanos) {
+    synchronized void markUnconfirmed(long nowNanos) {
         endNanos = nowNanos;
     }
 

@@ -64,7 +64,7 @@ final class ListenerThreads {
     private void run(Lease first) {
         isListening.set(true);
         Lease lease = first;
-        while (lease != null && !stopped && lease.tryBegin(System.nanoTime())) {
+        while (lease != null && !stopped && lease.tryStart(System.nanoTime())) {
             Settlement settlement = work(lease.message);
             if (addFinished(new Finished(lease, settlement))) {
                 onFinished.run();

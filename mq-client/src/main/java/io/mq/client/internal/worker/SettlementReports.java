@@ -24,8 +24,8 @@ final class SettlementReports {
 
     private final SettlementListener listener;
     private final Executor executor;
-    private List<Report> untold = new ArrayList<>();
-    private volatile Thread telling;
+    private List<Report> pending = new ArrayList<>();
+    private volatile Thread reportingThread;
 
     SettlementReports(SettlementListener listener, Callbacks callbacks) {
         this.listener = listener;
@@ -33,20 +33,20 @@ final class SettlementReports {
     }
 
     void add(LeasedMessage message, DeliveryState state, MqException failure) {
-        untold.add(new Report(message, state, failure));
+        pending.add(new Report(message, state, failure));
     }
 
     /** Passes all queued results to the callback executor as a single task, to save thread switches. */
     void flush() {
-        if (!untold.isEmpty()) {
-            List<Report> reports = untold;
-            untold = new ArrayList<>();
+        if (!pending.isEmpty()) {
+            List<Report> reports = pending;
+            pending = new ArrayList<>();
             executor.execute(() -> report(reports));
         }
     }
 
     private void report(List<Report> reports) {
-        telling = Thread.currentThread();
+        reportingThread = Thread.currentThread();
         for (Report report : reports) {
             try {
                 listener.onSettled(report.message, report.state, report.failure);
@@ -55,7 +55,7 @@ final class SettlementReports {
                 LOG.log(Level.WARNING, "A settlement listener failed on " + report.message, e);
             }
         }
-        telling = null;
+        reportingThread = null;
     }
 
     /** Runs the task after all queued results have been reported. */
@@ -65,6 +65,6 @@ final class SettlementReports {
     }
 
     boolean isCurrent() {
-        return telling == Thread.currentThread();
+        return reportingThread == Thread.currentThread();
     }
 }

@@ -63,7 +63,7 @@ final class Settler {
         boolean busy;
     }
 
-    private record Frame(PendingSettlements line, List<Lease> leases, Settlements settlements, long sentNanos) {
+    private record Frame(PendingSettlements queue, List<Lease> leases, Settlements settlements, long sentNanos) {
 
         boolean isRenewal(int index) {
             return settlements.getSettlements(index).getAction() == Action.RENEW;
@@ -73,13 +73,13 @@ final class Settler {
     private final Connection connection;
     private final Owner owner;
     private final Runnable onRetry;
-    private final Map<Integer, PendingSettlements> lines = new HashMap<>();
+    private final Map<Integer, PendingSettlements> queuesByPartition = new HashMap<>();
 
     /** The partitions that have something to send and are not busy. */
     private final Set<PendingSettlements> due = new LinkedHashSet<>();
 
     /** The frames in flight, keyed by the lease token of their first settlement. */
-    private final Map<String, Frame> unanswered = new HashMap<>();
+    private final Map<String, Frame> inFlight = new HashMap<>();
 
     /**
      * Creates a settlement sender.
@@ -98,7 +98,7 @@ final class Settler {
      */
     void add(Lease lease) {
         PendingSettlements queue =
-                lines.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
+                queuesByPartition.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
         queue.waiting.add(lease);
         if (!queue.busy) {
             due.add(queue);
@@ -114,7 +114,7 @@ final class Settler {
         due.clear();
         int settlements = 0;
         for (Frame frame : frames) {
-            unanswered.put(frame.leases.get(0).token, frame);
+            inFlight.put(frame.leases.get(0).token, frame);
             for (Lease lease : frame.leases) {
                 if (lease.settlement != null && !lease.settlementSent) {
                     lease.settlementSent = true;
@@ -141,28 +141,28 @@ final class Settler {
         return new Frame(queue, leases, settlements.build(), System.nanoTime());
     }
 
-    void answered(SettleResponse answer) {
-        Frame frame = unanswered.remove(answer.getResults(0).getToken());
-        MqException passing = null;
+    void onResponse(SettleResponse response) {
+        Frame frame = inFlight.remove(response.getResults(0).getToken());
+        MqException transientFailure = null;
         for (int i = 0; i < frame.leases.size(); i++) {
-            SettleResult result = answer.getResults(i);
+            SettleResult result = response.getResults(i);
             MqException failure = result.hasFailed() ? Errors.of(result.getFailed()) : null;
             if (failure != null && (failure.isRetryable() || failure.isOutcomeUnknown())) {
-                passing = failure;
-                repeat(frame, i);
+                transientFailure = failure;
+                requeue(frame, i);
             } else {
                 complete(frame, i, result, failure);
             }
         }
-        if (passing == null) {
-            frame.line.retry.reset();
-            free(frame.line);
+        if (transientFailure == null) {
+            frame.queue.retry.reset();
+            free(frame.queue);
             return;
         }
         ClientLoop.Timer unused = connection
                 .loop()
-                .after(passing.retryAfter().orElseGet(frame.line.retry::next), () -> {
-                    free(frame.line);
+                .after(transientFailure.retryAfter().orElseGet(frame.queue.retry::next), () -> {
+                    free(frame.queue);
                     onRetry.run();
                 });
     }
@@ -180,19 +180,19 @@ final class Settler {
 
     /** Queues all in-flight settlements for resending, because the stream was lost before their responses arrived. */
     void interrupted() {
-        for (Frame frame : unanswered.values()) {
+        for (Frame frame : inFlight.values()) {
             for (int i = 0; i < frame.leases.size(); i++) {
-                repeat(frame, i);
+                requeue(frame, i);
             }
-            free(frame.line);
+            free(frame.queue);
         }
-        unanswered.clear();
+        inFlight.clear();
     }
 
-    private static void repeat(Frame frame, int index) {
+    private static void requeue(Frame frame, int index) {
         Lease lease = frame.leases.get(index);
         lease.outcomeUnknown |= !frame.isRenewal(index);
-        frame.line.waiting.add(lease);
+        frame.queue.waiting.add(lease);
     }
 
     private void free(PendingSettlements queue) {

@@ -56,7 +56,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     private final WorkerConfig config;
     private final Connection connection;
     private final ReconnectingStream<ConsumeCall> stream;
-    private final HeartbeatMonitor silence;
+    private final HeartbeatMonitor heartbeatMonitor;
     private final ListenerThreads threads;
     private final SettlementReports reports;
     private final HeldLeases leases;
@@ -75,7 +75,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         this.config = config;
         this.connection = connection;
         this.stream = new ReconnectingStream<>(connection, this);
-        this.silence = new HeartbeatMonitor(connection.loop(), stream);
+        this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
         this.threads = new ListenerThreads(
                 listener, config.concurrency(), () -> connection.loop().later(this::advance));
         this.reports = new SettlementReports(config.settlementListener(), connection.callbacks());
@@ -112,21 +112,21 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
      * would cost every in-flight message a delivery attempt.
      */
     @Override
-    public boolean mindsDetours() {
+    public boolean prefersDirectConnection() {
         return false;
     }
 
     @Override
     public void received(ConsumeCall from, Event event) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        silence.heard();
+        heartbeatMonitor.onMessageReceived();
         ConsumeResponse response = event.response();
         if (response.hasLeased()) {
             leased(response.getLeased());
         } else if (response.hasSettled()) {
-            leases.settler().answered(response.getSettled());
+            leases.settler().onResponse(response.getSettled());
         } else if (response.hasReady()) {
             stream.opened(() -> opened(response.getReady()));
         }
@@ -135,9 +135,9 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
 
     private void opened(ConsumeReady ready) {
         consumerId = ready.getConsumerId();
-        silence.start(ready);
+        heartbeatMonitor.start(ready);
         renewInherited();
-        giveCredit(stream.present(), config.prefetch() - leases.countWithoutSettlementSent(), CREDIT_BYTES);
+        giveCredit(stream.currentCall(), config.prefetch() - leases.countWithoutSettlementSent(), CREDIT_BYTES);
     }
 
     private void renewInherited() {
@@ -152,7 +152,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     private void leased(ReceiveResponse leased) {
         leases.receive(leased);
         if (closing) {
-            leases.dropAllNotBegun();
+            leases.dropAllUnstarted();
         }
         Duration lease = Times.of(leased.getLease());
         if (shortestLease == null || lease.compareTo(shortestLease) < 0) {
@@ -175,7 +175,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         }
         leases.collectSettlements();
         if (stream.isOpen()) {
-            ConsumeCall call = stream.present();
+            ConsumeCall call = stream.currentCall();
             giveCredit(call, leases.settler().send(call), 0);
         }
         reports.flush();
@@ -192,10 +192,10 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
 
     @Override
     public void ended(ConsumeCall from, MqException why) {
-        if (from != stream.present()) {
+        if (from != stream.currentCall()) {
             return;
         }
-        if (stream.isWorthAnotherCall(why)) {
+        if (stream.shouldReconnect(why)) {
             stream.lost(why);
             return;
         }
@@ -207,7 +207,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
 
     @Override
     public void interrupted() {
-        silence.stop();
+        heartbeatMonitor.stop();
         inheritedRenewal.cancel();
         leases.interrupted();
     }
@@ -218,7 +218,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         connection.loop().later(() -> {
             ClientLoop.Timer unused = connection.loop().after(atMost, () -> shutDown(Errors.closed("the worker")));
             closing = true;
-            leases.dropAllNotBegun();
+            leases.dropAllUnstarted();
             advance();
         });
     }
@@ -227,14 +227,14 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         if (stream.isClosed()) {
             return;
         }
-        silence.stop();
+        heartbeatMonitor.stop();
         renewals.cancel();
         inheritedRenewal.cancel();
         // Close the call gracefully only if all leases are settled, and cancel it otherwise. After a graceful close,
         // the server requeues unsettled messages without counting an attempt. A message that makes every listener hang
         // would then never be dead-lettered.
         stream.close(why, leases.isEmpty());
-        leases.giveUp(why);
+        leases.abandonAll(why);
         threads.close();
         reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
     }

@@ -19,7 +19,7 @@ class FrameStreamTest {
         BuilderPool pool = new BuilderPool(Compression.NONE);
         PendingBatch batch = new PendingBatch(new BatchBuilder(Compression.NONE), 0);
         batch.add(Records.record("k", "payload"), (published, failure) -> {}, 0);
-        batch.seal(pool);
+        batch.build(pool);
         batch.records().stampProducer(7, 3, 11);
         return PublishFrame.of(id, partition, batch, durability);
     }

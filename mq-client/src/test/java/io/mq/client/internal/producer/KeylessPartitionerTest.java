@@ -13,7 +13,7 @@ class KeylessPartitionerTest {
     private static final int BATCH_BYTES = 1_000;
 
     private long unconfirmedBytes;
-    private final KeylessPartitioner turns = new KeylessPartitioner(() -> unconfirmedBytes, () -> BATCH_BYTES);
+    private final KeylessPartitioner partitioner = new KeylessPartitioner(() -> unconfirmedBytes, () -> BATCH_BYTES);
 
     @Test
     void usesRoundRobinUnderLightLoad() {
@@ -32,7 +32,7 @@ class KeylessPartitionerTest {
     void unacknowledgedBurstIsSpreadOverAllPartitions() {
         int[] messages = new int[4];
         for (int i = 0; i < 60; i++) {
-            messages[turns.choose(MESSAGE_BYTES, messages.length)]++;
+            messages[partitioner.choose(MESSAGE_BYTES, messages.length)]++;
             unconfirmedBytes += MESSAGE_BYTES;
         }
 
@@ -44,13 +44,13 @@ class KeylessPartitionerTest {
     void switchesPartitionAfterMessageAboveBatchSize() {
         unconfirmedBytes = 1 << 20;
 
-        assertThat(turns.choose(5 * BATCH_BYTES, 3)).isEqualTo(0);
-        assertThat(turns.choose(MESSAGE_BYTES, 3)).isEqualTo(1);
+        assertThat(partitioner.choose(5 * BATCH_BYTES, 3)).isEqualTo(0);
+        assertThat(partitioner.choose(MESSAGE_BYTES, 3)).isEqualTo(1);
     }
 
     private List<Integer> choose(int messages, int partitions) {
         return IntStream.range(0, messages)
-                .mapToObj(i -> turns.choose(MESSAGE_BYTES, partitions))
+                .mapToObj(i -> partitioner.choose(MESSAGE_BYTES, partitions))
                 .toList();
     }
 }

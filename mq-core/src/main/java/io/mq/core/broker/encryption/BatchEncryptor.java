@@ -23,9 +23,9 @@ public final class BatchEncryptor {
     /**
      * Topic keys that were submitted to their shard's journal but are not applied yet. Guarded by the map's own lock.
      */
-    private final Map<Place, TopicKey> submitted = new HashMap<>();
+    private final Map<ShardTopic, TopicKey> submitted = new HashMap<>();
 
-    private record Place(int shard, int topicId) {}
+    private record ShardTopic(int shard, int topicId) {}
 
     public BatchEncryptor(Keyring keyring) {
         this.keyring = keyring;
@@ -64,10 +64,10 @@ public final class BatchEncryptor {
      * publish creates a new key.
      */
     private TopicKey add(Shard shard, int topicId) {
-        Place place = new Place(shard.number(), topicId);
+        ShardTopic shardTopic = new ShardTopic(shard.number(), topicId);
         synchronized (submitted) {
             // Another thread may have added a key since the caller checked.
-            Optional<TopicKey> known = Optional.ofNullable(submitted.get(place))
+            Optional<TopicKey> known = Optional.ofNullable(submitted.get(shardTopic))
                     .or(() -> shard.state().keys().ofTopic(topicId));
             if (known.isPresent()) {
                 return known.get();
@@ -76,17 +76,17 @@ public final class BatchEncryptor {
             // rotation, this node may be configured with a newer master key that other nodes still lack.
             TopicKey key =
                     keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
-            submitted.put(place, key);
+            submitted.put(shardTopic, key);
             var unused = shard.journal()
                     .submit(new AddTopicKeyCommand(key))
-                    .whenComplete((added, failure) -> settled(place, key));
+                    .whenComplete((added, failure) -> removePending(shardTopic, key));
             return key;
         }
     }
 
-    private void settled(Place place, TopicKey key) {
+    private void removePending(ShardTopic shardTopic, TopicKey key) {
         synchronized (submitted) {
-            submitted.remove(place, key);
+            submitted.remove(shardTopic, key);
         }
     }
 }

@@ -59,8 +59,8 @@ public final class EncryptionMaintenance {
      * shredding a topic switches the catalog shard to a spare master key, and the other shards must follow. So if any
      * shard uses a spare key, the result is the latest spare key in use.
      */
-    public Optional<Long> wantedKey() {
-        return keyring.succession().stream()
+    public Optional<Long> targetMasterKey() {
+        return keyring.rotationOrder().stream()
                 .filter(id -> shards.all().stream().anyMatch(shard -> uses(shard, id)))
                 .reduce((earlier, later) -> later)
                 .or(keyring::masterKeyId);
@@ -78,8 +78,8 @@ public final class EncryptionMaintenance {
      * Returns whether key rotation is complete: all shards use the wanted master key, and all topic keys are wrapped by
      * it.
      */
-    public boolean isSettled() {
-        long wanted = wantedKey().orElseThrow();
+    public boolean isRotationComplete() {
+        long wanted = targetMasterKey().orElseThrow();
         return shards.all().stream().allMatch(shard -> uses(shard, wanted)) && status().formerKeys() == 0;
     }
 
@@ -88,13 +88,13 @@ public final class EncryptionMaintenance {
      * time.
      */
     public void step() {
-        Optional<Long> wanted = wantedKey();
+        Optional<Long> wanted = targetMasterKey();
         if (wanted.isEmpty()) {
             return;
         }
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading() && shard.state().featureLevel() >= FeatureLevels.SECURITY) {
-                keep(shard, wanted.get());
+                maintainKeys(shard, wanted.get());
             }
         }
     }
@@ -110,13 +110,13 @@ public final class EncryptionMaintenance {
         }
     }
 
-    private void keep(Shard shard, long masterKeyId) {
+    private void maintainKeys(Shard shard, long masterKeyId) {
         if (!uses(shard, masterKeyId)) {
             if (isKnownToAll.test(masterKeyId)) {
                 boolean hasPlain = shard.state().keys().masterKeyId().isEmpty()
                         && !shards.catalog().state().isNew();
-                CompletableFuture<Long> used = use(shard, masterKeyId);
-                logged(shard, hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
+                CompletableFuture<Long> used = switchMasterKey(shard, masterKeyId);
+                logFailure(shard, hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
             }
             return;
         }
@@ -131,10 +131,10 @@ public final class EncryptionMaintenance {
                 .filter(key ->
                         shards.catalog().state().catalog().find(key.topicId()).isPresent())
                 .limit(KEYS_MAX)
-                .forEach(key -> logged(shard, rewrap(shard, key, masterKeyId)));
+                .forEach(key -> logFailure(shard, rewrap(shard, key, masterKeyId)));
     }
 
-    public static CompletableFuture<Long> use(Shard shard, long masterKeyId) {
+    public static CompletableFuture<Long> switchMasterKey(Shard shard, long masterKeyId) {
         return shard.journal().submit(new UseMasterKeyCommand(masterKeyId)).thenApply(before -> {
             LOG.log(
                     Level.INFO,
@@ -164,7 +164,7 @@ public final class EncryptionMaintenance {
         return shard.journal().submit(new AddTopicKeyCommand(keyring.rewrap(key, masterKeyId)));
     }
 
-    private static void logged(Shard shard, CompletableFuture<?> change) {
+    private static void logFailure(Shard shard, CompletableFuture<?> change) {
         var unused = change.exceptionally(e -> {
             LOG.log(
                     Level.DEBUG,
@@ -179,20 +179,20 @@ public final class EncryptionMaintenance {
      * Throws while a new cluster with a master key is still waiting for encryption to become active. Topic creation
      * calls this method, so that such a cluster never stores an unencrypted message.
      */
-    public void requireNotAwaited() {
-        if (isAwaited()) {
-            throw BrokerException.notLeading(notYet(keyring.masterKeyId().orElseThrow()) + "; retry");
+    public void requireNotPending() {
+        if (isPending()) {
+            throw BrokerException.notLeading(pendingMessage(keyring.masterKeyId().orElseThrow()) + "; retry");
         }
     }
 
-    private boolean isAwaited() {
+    private boolean isPending() {
         return keyring.masterKeyId().isPresent()
                 && shards.catalog().state().isNew()
                 && shards.all().stream()
                         .anyMatch(shard -> shard.state().keys().masterKeyId().isEmpty());
     }
 
-    private static String notYet(long masterKeyId) {
+    private static String pendingMessage(long masterKeyId) {
         return "messages are not encrypted yet: every node of the cluster must be running with master key "
                 + Keyring.name(masterKeyId);
     }
@@ -207,7 +207,7 @@ public final class EncryptionMaintenance {
             Optional<Long> used = shard.state().keys().masterKeyId();
             if (used.isEmpty()) {
                 isComplete = false;
-                keyring.masterKeyId().ifPresent(wanted -> problems.add(notYet(wanted)));
+                keyring.masterKeyId().ifPresent(wanted -> problems.add(pendingMessage(wanted)));
             } else if (!keyring.masterKeyIds().contains(used.get())) {
                 isReadable = false;
                 problems.add(Keyring.missing(used.get()).getMessage());
@@ -217,7 +217,7 @@ public final class EncryptionMaintenance {
                     .count();
         }
         return new EncryptionStatus(
-                isComplete, isAwaited(), isReadable, segments.plainBytes(), formerKeys, List.copyOf(problems));
+                isComplete, isPending(), isReadable, segments.plainBytes(), formerKeys, List.copyOf(problems));
     }
 
     /**
@@ -226,9 +226,9 @@ public final class EncryptionMaintenance {
      *
      * @throws StartupException if the change cannot be journaled, because messages would then be stored unencrypted
      */
-    public void begin(FeatureLevelUpgrader levels) {
+    public void enableAtStartup(FeatureLevelUpgrader levels) {
         Shard shard = shards.catalog();
-        Optional<Long> wanted = wantedKey();
+        Optional<Long> wanted = targetMasterKey();
         if (wanted.isEmpty() || shard.state().keys().masterKeyId().equals(wanted)) {
             return;
         }
@@ -236,7 +236,7 @@ public final class EncryptionMaintenance {
             if (!shard.hasLevel(FeatureLevels.SECURITY)) {
                 levels.raise().join();
             }
-            use(shard, wanted.get()).join();
+            switchMasterKey(shard, wanted.get()).join();
         } catch (CompletionException e) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,

@@ -72,7 +72,7 @@ final class SegmentEncryptor {
             }
             // Skip the rewrite while another node is fetching a snapshot, because the snapshot includes the segment
             // files.
-            boolean isAllowed = !shard.data().checkpointer().isLent();
+            boolean isAllowed = !shard.data().checkpointer().hasOpenSnapshots();
             for (PartitionId partition : partitions(shard)) {
                 Optional<SegmentLog> log = shard.state().logs().find(partition);
                 if (log.isEmpty()) {
@@ -136,13 +136,13 @@ final class SegmentEncryptor {
                 EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), keyId, cipher);
         encrypted.stamp(batch.baseOffset(), batch.leaderEpoch());
         try {
-            RecordBatch opened = EncryptedBatch.decrypt(
+            RecordBatch decrypted = EncryptedBatch.decrypt(
                     encrypted,
                     partition.topicId(),
                     partition.partition(),
                     cipher,
                     ByteBuffer.allocate(batch.sizeInBytes()));
-            if (opened.bytes().equals(batch.bytes())) {
+            if (decrypted.bytes().equals(batch.bytes())) {
                 return encrypted;
             }
         } catch (GeneralSecurityException e) {

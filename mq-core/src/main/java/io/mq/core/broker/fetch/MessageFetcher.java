@@ -199,10 +199,10 @@ public final class MessageFetcher {
         // Add a millisecond, because the timer rounds down to whole milliseconds and a long poll must not return early.
         CompletableFuture<Void> ready = waitNanos <= 0
                 ? after
-                : after.thenCompose(done -> awaitGrowth(
+                : after.thenCompose(done -> awaitAppend(
                         call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
-        Executor inTurn = task -> context.execute(backlog(call.partition(), offset), task);
-        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), inTurn)
+        Executor fairExecutor = task -> context.execute(backlog(call.partition(), offset), task);
+        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), fairExecutor)
                 .exceptionally(failure -> {
                     call.answer().completeExceptionally(failure);
                     return null;
@@ -222,7 +222,7 @@ public final class MessageFetcher {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // The futures are meant to be compared by identity.
-    private CompletableFuture<Void> awaitGrowth(PartitionId partition, long offset, Duration wait) {
+    private CompletableFuture<Void> awaitAppend(PartitionId partition, long offset, Duration wait) {
         CompletableFuture<Void> growth = new CompletableFuture<>();
         Runnable waiter = () -> growth.complete(null);
         context.waiters().add(partition, waiter);
@@ -254,7 +254,7 @@ public final class MessageFetcher {
 
     private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax)
             throws IOException, OffsetOutOfRangeException {
-        LogSlice slice = opened(id, log, log.read(new LogCursor(offset), bytesMax));
+        LogSlice slice = decrypted(id, log, log.read(new LogCursor(offset), bytesMax));
         if (slice.isEmpty()) {
             return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset);
         }
@@ -315,17 +315,17 @@ public final class MessageFetcher {
         LogCursor cursor = new LogCursor(offset);
         DeliveryFilter filter = filter(topic);
         long bytes = 0;
-        long leftOutBytes = 0;
+        long skippedBytes = 0;
         LogSlice slice =
                 context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax), memory::allocate, false);
-        while (!slice.isEmpty() && leftOutBytes < READ_BYTES) {
+        while (!slice.isEmpty() && skippedBytes < READ_BYTES) {
             for (RecordBatch batch :
-                    context.opener().decrypt(id, log, slice, memory::allocate).batches()) {
+                    context.decryptor().decrypt(id, log, slice, memory::allocate).batches()) {
                 memory.decompress(batch);
                 int first = (int) (cursor.nextOffset() - batch.baseOffset());
                 List<ByteBuffer> records = BatchRecords.of(topic, id, batch);
                 if (records.isEmpty()) {
-                    context.listener().passedOver(topic, batch.count() - first);
+                    context.listener().skippedUnreadable(topic, batch.count() - first);
                 }
                 for (int i = first; i < records.size(); i++) {
                     Optional<Fetched.Message> message = messages.size() == messagesMax
@@ -333,7 +333,7 @@ public final class MessageFetcher {
                             : message(topic, id, filter, batch, i, records.get(i));
                     int size = records.get(i).remaining();
                     bytes += message.isPresent() ? size + message.get().record().headerOverheadBytes() : 0;
-                    leftOutBytes += message.isPresent() ? 0 : size;
+                    skippedBytes += message.isPresent() ? 0 : size;
                     if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
                         return new Step<>(
                                 new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
@@ -357,8 +357,8 @@ public final class MessageFetcher {
         return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
     }
 
-    private LogSlice opened(PartitionId id, SegmentLog log, LogSlice slice) throws IOException {
-        return context.opener().decrypt(id, log, slice, ByteBuffer::allocate);
+    private LogSlice decrypted(PartitionId id, SegmentLog log, LogSlice slice) throws IOException {
+        return context.decryptor().decrypt(id, log, slice, ByteBuffer::allocate);
     }
 
     /** Decodes a message. Returns empty if the message has expired or is malformed. */
@@ -369,7 +369,7 @@ public final class MessageFetcher {
             RecordCodec.requireReadable(record.duplicate());
         } catch (InvalidBatchException e) {
             BatchRecords.unreadable(topic, id, offset, offset, e);
-            context.listener().passedOver(topic, 1);
+            context.listener().skippedUnreadable(topic, 1);
             return Optional.empty();
         }
         if (!filter.admits(batch, record, 1)) {

@@ -58,23 +58,23 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      * Indexed by shard number. An element is true while this node is the coordinator for the groups that map to that
      * shard. Writes are guarded by {@code this}.
      */
-    private final AtomicReferenceArray<Boolean> isOpen;
+    private final AtomicReferenceArray<Boolean> isCoordinating;
 
     public ConsumerAdmission(Shards shards, LongSupplier nanoClock) {
         this.shards = shards;
         this.nanoClock = nanoClock;
-        this.isOpen = new AtomicReferenceArray<>(shards.count());
+        this.isCoordinating = new AtomicReferenceArray<>(shards.count());
     }
 
     @Override
     public Optional<BrokerException> refusal(SubscribeRequest request) {
-        if (!(request.role() instanceof DeliveryRole.FetchServing feeding)) {
+        if (!(request.role() instanceof DeliveryRole.FetchServing fetchServing)) {
             return refusalAsCoordinator(request.routingKey());
         }
-        if (feeding.shard().isEmpty()) {
-            return unless(followsAll(), "this node is not in contact with the leaders of all shards; use another node");
+        if (fetchServing.shard().isEmpty()) {
+            return unless(areReplicasCurrent(), "this node is not in contact with the leaders of all shards; use another node");
         }
-        Shard shard = shards.all().get(feeding.shard().getAsInt());
+        Shard shard = shards.all().get(fetchServing.shard().getAsInt());
         return unless(shard.leadership().isLeading(), NOT_LEADING)
                 .or(() -> unless(
                         shard.hasLevel(FeatureLevels.GENERATIONS),
@@ -88,7 +88,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      */
     public Optional<BrokerException> refusalAsCoordinator(String name) {
         return unless(
-                Boolean.TRUE.equals(isOpen.get(shards.coordinatorShard(name).number())), NOT_LEADING);
+                Boolean.TRUE.equals(isCoordinating.get(shards.coordinatorShard(name).number())), NOT_LEADING);
     }
 
     private static Optional<BrokerException> unless(boolean isServed, String text) {
@@ -96,7 +96,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     }
 
     /** Returns whether all of this node's replicas appear to be keeping up with their leaders. */
-    boolean followsAll() {
+    boolean areReplicasCurrent() {
         long now = nanoClock.getAsLong();
         return shards.haveLevel(FeatureLevels.SCALE_OUT)
                 && shards.all().stream()
@@ -110,7 +110,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      *
      * @param subscriptions the subscriptions to check whenever this node loses leadership of a shard
      */
-    public void follow(Subscriptions subscriptions) {
+    public void watchLeadership(Subscriptions subscriptions) {
         for (Shard shard : shards.all()) {
             shard.leadership().onChange(() -> changed(shard, subscriptions));
             changed(shard, subscriptions);
@@ -125,10 +125,10 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
             leaderlessSince.putIfAbsent(shard.number(), nanoClock.getAsLong());
         }
         if (!shard.leadership().isLeading()) {
-            isOpen.set(shard.number(), false);
-            subscriptions.endElsewhere();
+            isCoordinating.set(shard.number(), false);
+            subscriptions.endRedirected();
         } else if (shards.count() == 1) {
-            isOpen.set(shard.number(), true);
+            isCoordinating.set(shard.number(), true);
         } else {
             // This node has become a group coordinator. Catch up with all shards before accepting consumers, because
             // this node's replicas of the other shards may still lack the groups' latest offset commits.
@@ -142,6 +142,6 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         if (failure != null) {
             LOG.log(Level.INFO, "Serving consumers although not all shards have responded: {0}", failure.toString());
         }
-        isOpen.set(shard.number(), shard.leadership().isLeading());
+        isCoordinating.set(shard.number(), shard.leadership().isLeading());
     }
 }

@@ -37,7 +37,7 @@ public final class Consumers {
      * The counter for generated consumer ids. It starts from the current time instead of 0, so that a restarted node
      * does not issue an id that a consumer is still using.
      */
-    private final AtomicLong unnamed;
+    private final AtomicLong idCounter;
 
     public Consumers(
             Shards shards,
@@ -51,7 +51,7 @@ public final class Consumers {
         this.shards = shards;
         this.admission = admission;
         this.registry = registry;
-        this.unnamed = new AtomicLong(clock.millis() * 1000);
+        this.idCounter = new AtomicLong(clock.millis() * 1000);
         this.subscriptions = subscriptions;
         this.limiter = limiter;
         this.limits = limits;
@@ -68,7 +68,7 @@ public final class Consumers {
             return subscriptions.subscribe(request, subscriber);
         }
         requireValidMember(request);
-        limiter.requireRoomFor(request.group());
+        limiter.requireCapacityFor(request.group());
         boolean isNew = !shards.state().hasGroup(request.group()) && !subscriptions.hasMembers(request.group());
         Subscription subscription = subscriptions.subscribe(
                 request.consumerId().isEmpty() ? request.withConsumerId(newId()) : request, subscriber);
@@ -102,7 +102,7 @@ public final class Consumers {
      * partition.
      */
     public boolean servesAllShards() {
-        return shards.spreadsReaders() && admission.followsAll();
+        return shards.distributesCoordinators() && admission.areReplicasCurrent();
     }
 
     private void requireValidMember(SubscribeRequest request) {
@@ -123,7 +123,7 @@ public final class Consumers {
 
     /** Generates an id for a consumer that did not provide one. */
     public String newId() {
-        return "%s-consumer-%d".formatted(nodeId.get(), unnamed.incrementAndGet());
+        return "%s-consumer-%d".formatted(nodeId.get(), idCounter.incrementAndGet());
     }
 
     /** Ends all subscriptions and rejects new ones. */

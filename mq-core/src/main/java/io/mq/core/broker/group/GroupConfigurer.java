@@ -118,7 +118,7 @@ public final class GroupConfigurer {
         });
     }
 
-    private boolean hasBegun(String group) {
+    private boolean hasOffsetsOrMembers(String group) {
         return shards.state().offsets(group).findAny().isPresent() || subscriptions.hasMembers(group);
     }
 
@@ -130,13 +130,13 @@ public final class GroupConfigurer {
         // creating this group as a queue group, which stores the settings first and the offsets second. In the opposite
         // order, this code could see offsets but no settings, and would mistake the group for a log group.
         return shards.caughtUp()
-                .thenApply(done -> hasBegun(group))
-                .thenCompose(hasBegun -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasBegun))
-                .thenCompose(hasBegun -> {
-                    limiter.requireRoomFor(group);
+                .thenApply(done -> hasOffsetsOrMembers(group))
+                .thenCompose(hasOffsetsOrMembers -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasOffsetsOrMembers))
+                .thenCompose(hasOffsetsOrMembers -> {
+                    limiter.requireCapacityFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
                     GroupSettings after =
-                            change.apply(before.orElse(GroupSettings.DEFAULTS), hasBegun || before.isPresent());
+                            change.apply(before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
                     return before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()

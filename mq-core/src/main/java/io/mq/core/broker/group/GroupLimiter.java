@@ -25,7 +25,7 @@ public final class GroupLimiter {
      * The maximum number of idle groups evicted at a time to free memory. The number is small because eviction has a
      * cost: a group loses the start offsets that were stored when its first member joined.
      */
-    private static final int FORGOTTEN_AT_ONCE = 16;
+    private static final int EVICTIONS_MAX = 16;
 
     private final Shards shards;
     private final StateView state;
@@ -51,7 +51,7 @@ public final class GroupLimiter {
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
      */
-    void requireRoomFor(String group) {
+    void requireCapacityFor(String group) {
         // groupCount() is cheap, but counts a group once for each shard that stores it, so it may be too high. Compute
         // the exact count only if this estimate reaches the limit.
         if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
@@ -59,7 +59,7 @@ public final class GroupLimiter {
         }
         Set<String> groups = state.groups();
         int surplus = groups.size() + 1 - limits.groupsMax();
-        if (surplus > 0 && !forgetIdle(groups, surplus)) {
+        if (surplus > 0 && !evictIdle(groups, surplus)) {
             // Mark the error as retryable. Space can free up at any time, because a group that has never committed can
             // be evicted as soon as its last member leaves.
             throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
@@ -71,40 +71,40 @@ public final class GroupLimiter {
      * Evicts a few idle groups to free metadata memory. Considers only groups that this node coordinates, because only
      * the coordinator knows whether a group has members.
      */
-    public void forgetSomeIdle() {
+    public void evictSomeIdle() {
         Set<String> coordinated = state.groups();
         coordinated.removeIf(
                 group -> !shards.coordinatorShard(group).leadership().isLeading());
-        var unused = forgetIdle(coordinated, FORGOTTEN_AT_ONCE);
+        var unused = evictIdle(coordinated, EVICTIONS_MAX);
     }
 
     /** Evicts up to {@code count} idle groups, and returns whether that many were found. */
-    private boolean forgetIdle(Set<String> groups, int count) {
+    private boolean evictIdle(Set<String> groups, int count) {
         Set<String> live = subscriptions.groupsWithMembers();
         List<String> idle = groups.stream()
-                .filter(group -> !live.contains(group) && !hasSomethingToKeep(group))
+                .filter(group -> !live.contains(group) && !hasCommitsOrSettings(group))
                 .limit(count)
                 .toList();
-        idle.forEach(this::forgetIfIdle);
+        idle.forEach(this::evictIfIdle);
         return idle.size() == count;
     }
 
-    private boolean hasSomethingToKeep(String group) {
+    private boolean hasCommitsOrSettings(String group) {
         return state.offsets(group).anyMatch(GroupOffset::isCommitted)
                 || !state.settings(group).equals(GroupSettings.DEFAULTS);
     }
 
-    private void forgetIfIdle(String group) {
+    private void evictIfIdle(String group) {
         // The group may have an offset commit in flight. So wait until all submitted commands are applied
         // (passBarriers), and check again that the group is idle. The sequencer delays new commits until the deletion
         // is done.
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()
-                        .thenCompose(passed -> hasSomethingToKeep(group) || subscriptions.hasMembers(group)
+                        .thenCompose(passed -> hasCommitsOrSettings(group) || subscriptions.hasMembers(group)
                                 ? CompletableFuture.completedFuture(false)
                                 : deleteEverywhere(group)
-                                        .whenComplete((wasThere, failure) -> subscriptions.groupDeleted(group))));
+                                        .whenComplete((existed, failure) -> subscriptions.groupDeleted(group))));
     }
 
     CompletableFuture<Boolean> deleteEverywhere(String group) {

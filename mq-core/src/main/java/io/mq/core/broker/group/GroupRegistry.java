@@ -73,11 +73,11 @@ public final class GroupRegistry {
         Shard catalog = shards.catalog();
         // Delete nothing while a shard is installing a snapshot, because the shard's offsets are temporarily missing.
         // The feature level check detects an installation, which also resets the shard's feature level.
-        boolean canTell = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
+        boolean canSweep = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()
                 .all()
-                .filter(group -> canTell && !shards.state().hasGroup(group.name()))
+                .filter(group -> canSweep && !shards.state().hasGroup(group.name()))
                 .collect(Collectors.toSet());
         empty.stream().filter(emptyBefore::contains).forEach(group -> delete(catalog, group));
         emptyBefore = empty;

@@ -48,14 +48,14 @@ public final class GroupStarter implements GroupStarts {
         // commit has been submitted, and that commit may need a lock that the current thread holds.
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
-                        away -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
+                        ignored -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
                         context::execute);
     }
 
     private CompletableFuture<Void> begin(
             String group, Topic topic, FirstOffsets offsets, Consumer<Collection<Integer>> onStored) {
         Set<PartitionId> missing = offsets.missing();
-        onStored.accept(others(topic, missing));
+        onStored.accept(partitionsExcept(topic, missing));
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -64,7 +64,7 @@ public final class GroupStarter implements GroupStarts {
         return shards.caughtUp(byShard(topic, missing).keySet())
                 .thenApplyAsync(done -> find(offsets), context::execute)
                 .thenCompose(found -> {
-                    onStored.accept(others(topic, found.keySet()));
+                    onStored.accept(partitionsExcept(topic, found.keySet()));
                     return store(group, topic, found, onStored);
                 });
     }
@@ -73,7 +73,7 @@ public final class GroupStarter implements GroupStarts {
      * Stores initial offsets for partitions that were added to the topic. Does nothing if the group has been deleted in
      * the meantime.
      */
-    public CompletableFuture<Void> widen(String group, Topic topic) {
+    public CompletableFuture<Void> startAddedPartitions(String group, Topic topic) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, StartPosition.EARLIEST);
         return sequencer.change(
                 group,
@@ -83,7 +83,7 @@ public final class GroupStarter implements GroupStarts {
     }
 
     /** Returns the numbers of the topic's partitions that are not in the given set. */
-    private static List<Integer> others(Topic topic, Set<PartitionId> partitions) {
+    private static List<Integer> partitionsExcept(Topic topic, Set<PartitionId> partitions) {
         return IntStream.range(0, topic.partitions())
                 .filter(partition -> !partitions.contains(topic.partition(partition)))
                 .boxed()

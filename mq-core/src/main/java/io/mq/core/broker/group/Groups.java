@@ -109,7 +109,7 @@ public final class Groups {
                 metadata,
                 OptionalLong.empty(),
                 id -> subscriptions.requireNotFenced(group, id, offset));
-        if (!shards.spreadsReaders()) {
+        if (!shards.distributesCoordinators()) {
             return attempt.get();
         }
         // Retry on COMMIT_FENCED, because the rejection may be temporary. After a seek, this node accepts a commit only
@@ -179,7 +179,7 @@ public final class Groups {
                     limits.metadataCharsMax(),
                     "mq.limits.metadata-chars-max");
         }
-        limiter.requireRoomFor(group);
+        limiter.requireCapacityFor(group);
         Instant now = Instant.ofEpochMilli(clock.millis());
         return sequencer.commit(group, () -> {
             requirement.accept(id);
@@ -205,7 +205,7 @@ public final class Groups {
      */
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
-        limiter.requireRoomFor(request.group());
+        limiter.requireCapacityFor(request.group());
         return seeker.seek(request);
     }
 
@@ -320,9 +320,9 @@ public final class Groups {
                     requireDeletable(group);
                     return limiter.deleteEverywhere(group);
                 })
-                .thenApply(wasThere -> {
+                .thenApply(existed -> {
                     subscriptions.groupDeleted(group);
-                    return wasThere;
+                    return existed;
                 });
     }
 

@@ -57,7 +57,7 @@ final class Seeker {
 
     private CompletableFuture<List<Sought>> seek(SeekRequest request, Topic topic) {
         List<PartitionId> partitions = partitions(topic, request.partition());
-        requireMeaningful(request, partitions.size());
+        requireSinglePartitionForOffset(request, partitions.size());
         return shards.caughtUp()
                 .thenApplyAsync(done -> resolve(topic, partitions, request.to()), context::execute)
                 .thenCompose(targets -> request.isDryRun()
@@ -73,7 +73,7 @@ final class Seeker {
                         .toList();
     }
 
-    private static void requireMeaningful(SeekRequest request, int partitions) {
+    private static void requireSinglePartitionForOffset(SeekRequest request, int partitions) {
         if (request.to() instanceof StartPosition.AtOffset && partitions > 1) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,

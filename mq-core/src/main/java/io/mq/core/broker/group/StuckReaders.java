@@ -21,12 +21,12 @@ public final class StuckReaders {
      * A consumer counts as stuck after this many consecutive disconnects at the same offset. Fewer disconnects may be a
      * coincidence.
      */
-    private static final int TIMES = 3;
+    private static final int DISCONNECTS_UNTIL_STUCK = 3;
 
     /** The maximum number of consumers tracked. The one that disconnected longest ago is evicted first. */
     private static final int READERS_MAX = 1000;
 
-    private final Map<Reader, Ends> ends = new LinkedHashMap<>();
+    private final Map<Reader, Disconnects> disconnects = new LinkedHashMap<>();
 
     /**
      * Identifies the consumer of a partition.
@@ -43,7 +43,7 @@ public final class StuckReaders {
     }
 
     /** @param bytes the size of the message as sent */
-    private record Ends(long offset, int bytes, String advice, int times) {}
+    private record Disconnects(long offset, int bytes, String advice, int times) {}
 
     /**
      * Records that a consumer disconnected right after it was sent a message.
@@ -51,27 +51,27 @@ public final class StuckReaders {
      * @param bytes the size of the message as sent
      * @param advice the likely cause and its fix, appended to the warning
      */
-    public synchronized void ended(Reader reader, long offset, int bytes, String advice) {
-        Ends before = ends.remove(reader);
+    public synchronized void recordDisconnect(Reader reader, long offset, int bytes, String advice) {
+        Disconnects before = disconnects.remove(reader);
         int times = before != null && before.offset == offset ? before.times + 1 : 1;
-        Ends now = new Ends(offset, bytes, advice, times);
-        ends.put(reader, now);
-        if (ends.size() > READERS_MAX) {
-            Iterator<Reader> eldest = ends.keySet().iterator();
+        Disconnects now = new Disconnects(offset, bytes, advice, times);
+        disconnects.put(reader, now);
+        if (disconnects.size() > READERS_MAX) {
+            Iterator<Reader> eldest = disconnects.keySet().iterator();
             eldest.next();
             eldest.remove();
         }
-        if (times == TIMES) {
+        if (times == DISCONNECTS_UNTIL_STUCK) {
             LOG.log(Level.WARNING, text(reader, now));
         }
     }
 
     /** Resets the disconnect count of a consumer that has made progress. */
-    public synchronized void passed(Reader reader) {
-        ends.remove(reader);
+    public synchronized void recordProgress(Reader reader) {
+        disconnects.remove(reader);
     }
 
-    private static String text(Reader reader, Ends end) {
+    private static String text(Reader reader, Disconnects end) {
         return "%s have disconnected %d times in a row right after offset %d of topic '%s', partition %d, a message of %d bytes: %s"
                 .formatted(reader, end.times, end.offset, reader.topic, reader.partition, end.bytes, end.advice);
     }
@@ -85,9 +85,9 @@ public final class StuckReaders {
     }
 
     private String problem(Reader reader, GroupPartition partition) {
-        Ends end = ends.get(reader);
+        Disconnects end = disconnects.get(reader);
         boolean isStuck =
-                end != null && end.times >= TIMES && partition.committed().orElse(0) <= end.offset;
+                end != null && end.times >= DISCONNECTS_UNTIL_STUCK && partition.committed().orElse(0) <= end.offset;
         return isStuck ? text(reader, end) : "";
     }
 }

@@ -153,7 +153,7 @@ public final class BrokerMaintenance {
             repeat(scheduler, "group propagation", SECOND, registry::propagate);
             // End the subscriptions that another node should now serve. Leader changes already trigger this check. It
             // must also run periodically, because raising the feature level can change a group's coordinator too.
-            repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endElsewhere);
+            repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);
         }
         repeat(
                 scheduler,
@@ -198,7 +198,7 @@ public final class BrokerMaintenance {
     private void checkpointIfDue(ShardData data) throws IOException {
         boolean isDue = data.checkpointer().ageNanos() >= schedule.checkpointInterval.toNanos()
                 || data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes
-                || data.checkpointer().isWanted();
+                || data.checkpointer().isCheckpointRequested();
         if (isDue && data.journal().isHealthy()) {
             long start = nanoClock.getAsLong();
             if (data.checkpoint()) {
@@ -210,7 +210,7 @@ public final class BrokerMaintenance {
     /** Submits commands that expire idle producers in the shards that this node leads. */
     void expireProducers() {
         Instant idleSince = clock.instant().minus(schedule.producerExpiration);
-        if (clockJumps.isWithin(schedule.producerExpiration)) {
+        if (clockJumps.hasJumpedWithin(schedule.producerExpiration)) {
             // Skip the expiry, because the clock has recently jumped forward and active producers may look idle.
             // Expiring an active producer would discard its sequence numbers, so a retried batch could be stored twice.
             return;

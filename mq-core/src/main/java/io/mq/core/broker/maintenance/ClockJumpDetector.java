@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Detects forward jumps of the wall clock by comparing it with the monotonic clock. After such a jump, recently active
  * producers would wrongly appear idle.
  *
- * <p>Not thread-safe. {@link #isWithin} must be called regularly.
+ * <p>Not thread-safe. {@link #hasJumpedWithin} must be called regularly.
  */
 final class ClockJumpDetector {
 
@@ -36,7 +36,7 @@ final class ClockJumpDetector {
     }
 
     /** Returns whether the wall clock jumped forward less than the given duration ago. */
-    boolean isWithin(Duration last) {
+    boolean hasJumpedWithin(Duration last) {
         Instant now = clock.instant();
         long nanos = nanoClock.getAsLong();
         Duration gained = Duration.between(seen, now).minusNanos(nanos - seenNanos);

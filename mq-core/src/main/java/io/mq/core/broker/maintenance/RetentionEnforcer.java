@@ -35,7 +35,7 @@ final class RetentionEnforcer {
      * needs, the message is copied to that log. If the copy is still needed after this time, it is copied again to the
      * end of the side log, so that the old segment can be deleted.
      */
-    private static final Duration KEPT_COPIES = Duration.ofDays(1);
+    private static final Duration KEPT_LOG_RETENTION = Duration.ofDays(1);
 
     private final Shards shards;
     private final BrokerMaintenance.Schedule defaults;
@@ -90,7 +90,7 @@ final class RetentionEnforcer {
         if (free > log.start()) {
             advance(shard, id, free);
         }
-        queues.clear(id, newStart, users, () -> advance(shard, id, newStart));
+        queues.copyBeforeRetention(id, newStart, users, () -> advance(shard, id, newStart));
     }
 
     /** Returns whether a running redrive may still need to read dead letters from this log. */
@@ -138,14 +138,14 @@ final class RetentionEnforcer {
     private long startOfSide(Shard shard, PartitionId id, SegmentLog log) throws IOException {
         long unneeded = Math.min(log.end(), shard.state().logs().firstNeeded(id));
         return id.equals(id.main().side(SideLogKind.KEPT))
-                ? Math.max(unneeded, Retention.newStart(log, KEPT_COPIES, TopicConfig.UNLIMITED, clock.instant()))
+                ? Math.max(unneeded, Retention.newStart(log, KEPT_LOG_RETENTION, TopicConfig.UNLIMITED, clock.instant()))
                 : unneeded;
     }
 
     private static void advance(Shard shard, PartitionId id, long newStart) {
         var unused = shard.journal()
                 .submit(new AdvanceLogStartCommand(id, newStart))
-                .thenRun(shard.data().checkpointer()::want)
+                .thenRun(shard.data().checkpointer()::requestCheckpoint)
                 .exceptionally(e -> {
                     LOG.log(Level.DEBUG, "Retention of {0} will be retried: {1}", id, e);
                     return null;

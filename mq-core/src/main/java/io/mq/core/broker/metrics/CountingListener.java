@@ -13,8 +13,8 @@ public record CountingListener(TrafficCounters counters, DeliveryListener next) 
     }
 
     @Override
-    public void passedOver(Topic topic, long messages) {
-        counters.of(topic).passedOver(messages);
-        next.passedOver(topic, messages);
+    public void skippedUnreadable(Topic topic, long messages) {
+        counters.of(topic).skippedUnreadable(messages);
+        next.skippedUnreadable(topic, messages);
     }
 }

@@ -23,7 +23,7 @@ public final class TopicCounters {
         deliveredBytes.add(bytes);
     }
 
-    void passedOver(long messages) {
+    void skippedUnreadable(long messages) {
         unreadableMessages.add(messages);
     }
 

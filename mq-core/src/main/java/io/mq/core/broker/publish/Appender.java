@@ -75,7 +75,7 @@ public final class Appender {
                     Reason.DURABILITY_NOT_AVAILABLE,
                     "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
         }
-        diskSpace.requireRoom();
+        diskSpace.requireSpace();
     }
 
     /**
@@ -146,7 +146,7 @@ public final class Appender {
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
         batch.stampAppendTime(nowMillis);
         RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
-        diskSpace.take(stored.sizeInBytes());
+        diskSpace.recordWrite(stored.sizeInBytes());
         return stored;
     }
 }

@@ -107,7 +107,7 @@ public final class BatchPublisher {
         requireValid(topic, batch);
         PartitionId partition = partition(topic, wanted, batch);
         if (batch.producerId() != 0) {
-            requireRoomFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
+            requireCapacityFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
         }
         return appender.append(topic, partition, batch, due);
     }
@@ -156,7 +156,7 @@ public final class BatchPublisher {
         return topic.partition(partitioner.choose(Optional.empty(), topic.partitions()));
     }
 
-    private void requireRoomFor(long producerId, PartitionId partition, Shard shard) {
+    private void requireCapacityFor(long producerId, PartitionId partition, Shard shard) {
         ProducerStates producers = shard.state().producers();
         if (producers.sequencesSize() >= limits.producerPartitionsMax()
                 && !producers.hasSequences(producerId, partition)) {

@@ -45,8 +45,8 @@ final class ProducerOpener {
         this.clock = clock;
     }
 
-    /** @param told the shards other than the catalog that must adopt the new epoch */
-    private record Attempt(Topic topic, long producerId, OptionalInt after, List<Shard> told, Instant now) {
+    /** @param otherShards the shards other than the catalog that must adopt the new epoch */
+    private record Attempt(Topic topic, long producerId, OptionalInt after, List<Shard> otherShards, Instant now) {
 
         AdoptProducerCommand adopting(int epoch) {
             return new AdoptProducerCommand(producerId, epoch, topic.id(), now);
@@ -87,7 +87,7 @@ final class ProducerOpener {
         CompletableFuture<Opened> opened = shards.catalog()
                 .journal()
                 .submit(new OpenProducerCommand(attempt.producerId, attempt.topic.id(), attempt.now, attempt.after));
-        return attempt.topic.shards() == 1 || attempt.told.isEmpty()
+        return attempt.topic.shards() == 1 || attempt.otherShards.isEmpty()
                 ? opened
                 : opened.thenCompose(producer -> propagate(attempt, producer))
                         .exceptionallyCompose(failure -> reopen(attempt, Failures.cause(failure), left));
@@ -95,7 +95,7 @@ final class ProducerOpener {
 
     private CompletableFuture<Opened> propagate(Attempt attempt, Opened opened) {
         AdoptProducerCommand command = attempt.adopting(opened.epoch());
-        List<CompletableFuture<Opened>> adopted = attempt.told.stream()
+        List<CompletableFuture<Opened>> adopted = attempt.otherShards.stream()
                 .map(shard -> shard.journal().submit(command))
                 .toList();
         return CompletableFuture.allOf(adopted.toArray(CompletableFuture[]::new))

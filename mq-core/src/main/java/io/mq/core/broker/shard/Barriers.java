@@ -19,7 +19,7 @@ public final class Barriers {
     private final Journal journal;
 
     /** Guarded by {@code this}. */
-    private boolean isUnderWay;
+    private boolean isInFlight;
 
     /**
      * The barrier that starts when the current one completes, or null if no caller needs one. Guarded by {@code this}.
@@ -43,11 +43,11 @@ public final class Barriers {
 
     private CompletableFuture<Void> passOnce() {
         synchronized (this) {
-            if (isUnderWay) {
+            if (isInFlight) {
                 next = next == null ? new CompletableFuture<>() : next;
                 return next;
             }
-            isUnderWay = true;
+            isInFlight = true;
         }
         CompletableFuture<Void> passed = new CompletableFuture<>();
         begin(passed);
@@ -73,7 +73,7 @@ public final class Barriers {
     private synchronized Optional<CompletableFuture<Void>> takeNext() {
         Optional<CompletableFuture<Void>> waiting = Optional.ofNullable(next);
         next = null;
-        isUnderWay = waiting.isPresent();
+        isInFlight = waiting.isPresent();
         return waiting;
     }
 }

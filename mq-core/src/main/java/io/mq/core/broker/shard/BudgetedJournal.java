@@ -46,7 +46,7 @@ public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount m
         var unused = journal.submit(command).whenComplete((result, failure) -> {
             memory.release(bytes);
             if (metadataBytes > 0) {
-                metadata.answered(metadataBytes, failure == null);
+                metadata.commandCompleted(metadataBytes, failure == null);
             }
             if (failure == null) {
                 answer.complete(result);

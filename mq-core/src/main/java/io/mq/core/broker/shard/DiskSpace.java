@@ -35,13 +35,13 @@ public final class DiskSpace {
     private static final int COPIES = 2;
 
     /** The number of bytes accepted for writing since the last {@link #refresh}. */
-    private final AtomicLong taken = new AtomicLong();
+    private final AtomicLong acceptedBytes = new AtomicLong();
 
     /**
      * The number of bytes accepted for writing between the last two refreshes. These bytes may not have been on disk
      * yet when the free space was last measured, so they are still subtracted from the measured value.
      */
-    private volatile long takenBefore;
+    private volatile long previousAcceptedBytes;
 
     private volatile boolean isLow;
     private volatile long usableBytes = Long.MAX_VALUE;
@@ -54,7 +54,7 @@ public final class DiskSpace {
 
     /** Measures the free disk space. Must be called several times per second. */
     public void refresh() throws IOException {
-        takenBefore = taken.getAndSet(0);
+        previousAcceptedBytes = acceptedBytes.getAndSet(0);
         usableBytes = directory.usableBytes();
         boolean isLowNow = usableBytes < freeBytesMin;
         if (isLowNow != isLow) {
@@ -79,12 +79,12 @@ public final class DiskSpace {
      * fast producer can fill a small disk between two measurements.
      */
     private boolean isRunningLow() {
-        return freeBytesMin > 0 && usableBytes - COPIES * (taken.get() + takenBefore) < freeBytesMin;
+        return freeBytesMin > 0 && usableBytes - COPIES * (acceptedBytes.get() + previousAcceptedBytes) < freeBytesMin;
     }
 
     /** Records that the given number of bytes is about to be written. */
-    public void take(int bytes) {
-        taken.addAndGet(bytes);
+    public void recordWrite(int bytes) {
+        acceptedBytes.addAndGet(bytes);
     }
 
     /** Returns the free disk space in bytes, as of the last refresh. */
@@ -93,7 +93,7 @@ public final class DiskSpace {
     }
 
     /** @throws BrokerException {@link Reason#DISK_FULL} if the disk has no space for new messages */
-    public void requireRoom() {
+    public void requireSpace() {
         if (isFull()) {
             throw full();
         }
@@ -108,7 +108,7 @@ public final class DiskSpace {
      *     that deletes the old files
      */
     public void requireReserve(int bytes) {
-        long left = usableBytes - COPIES * (taken.get() + takenBefore + bytes);
+        long left = usableBytes - COPIES * (acceptedBytes.get() + previousAcceptedBytes + bytes);
         if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
             throw full();
         }
@@ -118,7 +118,7 @@ public final class DiskSpace {
         return BrokerException.of(
                         Reason.DISK_FULL,
                         "the broker's disk has %d bytes free, of which %d are reserved (mq.storage.free-bytes-min) and up to %d are needed for writes in progress; shorten retention, delete topics, or add space"
-                                .formatted(usableBytes, freeBytesMin, COPIES * (taken.get() + takenBefore)),
+                                .formatted(usableBytes, freeBytesMin, COPIES * (acceptedBytes.get() + previousAcceptedBytes)),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }

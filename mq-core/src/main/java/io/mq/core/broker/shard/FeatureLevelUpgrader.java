@@ -21,7 +21,7 @@ public final class FeatureLevelUpgrader {
     private static final Logger LOG = System.getLogger(FeatureLevelUpgrader.class.getName());
 
     private final Shards shards;
-    private final IntPredicate isKnownToAll;
+    private final IntPredicate isSupportedByAll;
     private final Duration delay;
     private final int requiredLevel;
     private final LongSupplier nanoClock;
@@ -30,17 +30,17 @@ public final class FeatureLevelUpgrader {
      * Maps the number of each shard that this node leads to the start of its upgrade delay. The delay starts when all
      * nodes support the newest feature level.
      */
-    private final Map<Integer, Long> knownSince = new HashMap<>();
+    private final Map<Integer, Long> supportedSince = new HashMap<>();
 
     /**
-     * @param isKnownToAll tests whether every node with a replica is reachable and supports a level
+     * @param isSupportedByAll tests whether every node with a replica is reachable and supports a level
      * @param delay how long all nodes must support a level before it is raised; ignored while no data is stored
      * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
      */
     public FeatureLevelUpgrader(
-            Shards shards, IntPredicate isKnownToAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
+            Shards shards, IntPredicate isSupportedByAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
         this.shards = shards;
-        this.isKnownToAll = isKnownToAll;
+        this.isSupportedByAll = isSupportedByAll;
         this.delay = delay;
         this.requiredLevel = requiredLevel;
         this.nanoClock = nanoClock;
@@ -54,18 +54,18 @@ public final class FeatureLevelUpgrader {
         for (Shard shard : shards.all()) {
             boolean isDue = shard.state().level().level() < FeatureLevels.NEWEST
                     && shard.leadership().isLeading()
-                    && isKnownToAll.test(FeatureLevels.NEWEST);
+                    && isSupportedByAll.test(FeatureLevels.NEWEST);
             if (!isDue) {
-                knownSince.remove(shard.number());
+                supportedSince.remove(shard.number());
                 continue;
             }
             long now = nanoClock.getAsLong();
-            long since = knownSince.computeIfAbsent(shard.number(), number -> now);
+            long since = supportedSince.computeIfAbsent(shard.number(), number -> now);
             if (now - since >= delay.toNanos()
                     || !shard.hasLevel(requiredLevel)
                     || shards.catalog().state().isNew()
                     || shards.catalog().hasLevel(FeatureLevels.NEWEST)) {
-                knownSince.remove(shard.number());
+                supportedSince.remove(shard.number());
                 var unused = raise(shard).exceptionally(e -> {
                     LOG.log(Level.DEBUG, "Raising the feature level failed and will be retried: {0}", e.toString());
                     return null;
@@ -84,7 +84,7 @@ public final class FeatureLevelUpgrader {
         boolean isDue = catalog.state().isNew()
                 && !shards.haveLevel(FeatureLevels.NEWEST)
                 && catalog.leadership().isLeading()
-                && isKnownToAll.test(FeatureLevels.NEWEST);
+                && isSupportedByAll.test(FeatureLevels.NEWEST);
         return CompletableFuture.allOf(shards.all().stream()
                         .filter(shard -> isDue && !shard.hasLevel(FeatureLevels.NEWEST))
                         .map(FeatureLevelUpgrader::raise)

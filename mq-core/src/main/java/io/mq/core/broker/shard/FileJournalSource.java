@@ -20,7 +20,7 @@ public record FileJournalSource(
         implements JournalSource {
 
     @Override
-    public boolean isShared() {
+    public boolean isReplicated() {
         return false;
     }
 

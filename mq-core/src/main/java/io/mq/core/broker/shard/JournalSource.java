@@ -9,7 +9,7 @@ import java.io.IOException;
 public interface JournalSource {
 
     /** Returns whether the journal is replicated to other nodes. */
-    boolean isShared();
+    boolean isReplicated();
 
     /**
      * The result of {@link #replay}.

@@ -87,15 +87,15 @@ public final class MetadataMemory {
     }
 
     public boolean isNearlyFull() {
-        return account.used() > nearlyAll();
+        return account.used() > softLimit();
     }
 
-    private long nearlyAll() {
+    private long softLimit() {
         return account.limit() / 8 * 7;
     }
 
     /**
-     * Reserves memory for the metadata that a command will add to a shard. The caller must call {@link #answered} when
+     * Reserves memory for the metadata that a command will add to a shard. The caller must call {@link #commandCompleted} when
      * the command completes.
      *
      * @return the bytes reserved; 0 for a command that adds nothing, which is always admitted
@@ -106,20 +106,20 @@ public final class MetadataMemory {
         if (producerBytes > 0) {
             // Reject new producer state before the metadata budget is completely full, because an operator cannot
             // delete producers to free memory.
-            return acquire(producerBytes, nearlyAll(), "reuse producers, lower mq.producers.expiration");
+            return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
         }
         if (command instanceof PutAccessEntryCommand put) {
             long bytes = put.heapGrowth(shard.access().policy());
             // Reject new tokens before the metadata budget is completely full. Otherwise any user could fill the budget
             // with tokens, and keep administrators from adding access rules.
-            long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? nearlyAll() : account.limit();
+            long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? softLimit() : account.limit();
             return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
         }
         long bytes = growth(shard, command);
         return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
     }
 
-    void answered(long bytes, boolean isStored) {
+    void commandCompleted(long bytes, boolean isStored) {
         if (isStored) {
             storedBytes.addAndGet(bytes);
         } else {

@@ -10,32 +10,32 @@ import java.io.IOException;
  * replayed first, and the Raft log continues after its last command.
  *
  * @param single the journal that the node wrote while it ran as a single node
- * @param hasShared whether the Raft log exists; it is created only after a checkpoint covers the whole single-node
+ * @param hasRaftLog whether the Raft log exists; it is created only after a checkpoint covers the whole single-node
  *     journal
  */
-public record MigratingJournalSource(FileJournalSource single, RaftJournalSource shared, boolean hasShared)
+public record MigratingJournalSource(FileJournalSource single, RaftJournalSource raft, boolean hasRaftLog)
         implements JournalSource {
 
     @Override
-    public boolean isShared() {
+    public boolean isReplicated() {
         return true;
     }
 
     @Override
     public boolean isLocal() {
-        return !hasShared;
+        return !hasRaftLog;
     }
 
     @Override
     public Replayed replay(LogPosition checkpoint, StateMachine state) throws IOException {
-        return hasShared ? shared.replay(checkpoint, state) : single.replay(checkpoint, state);
+        return hasRaftLog ? raft.replay(checkpoint, state) : single.replay(checkpoint, state);
     }
 
     @Override
     public Journal open(LogPosition applied, StateMachine state) throws IOException {
-        if (hasShared) {
+        if (hasRaftLog) {
             single.delete();
         }
-        return shared.open(applied, state);
+        return raft.open(applied, state);
     }
 }

@@ -15,18 +15,18 @@ import java.util.function.Function;
  * Opens the Raft-based journal of a cluster node. {@code replay} applies nothing, because a node cannot determine by
  * itself which log entries after its checkpoint are committed. Raft applies those entries after the journal is open.
  *
- * @param logBehind returns the opener for a Raft log that continues after the given checkpoint
+ * @param logAfter returns the opener for a Raft log that continues after the given checkpoint
  * @param threads creates the journal's thread
  */
 public record RaftJournalSource(
         RaftJournalConfig config,
         JournalListener listener,
-        Function<LogPosition, RaftLog.Opener> logBehind,
+        Function<LogPosition, RaftLog.Opener> logAfter,
         ThreadFactory threads)
         implements JournalSource {
 
     @Override
-    public boolean isShared() {
+    public boolean isReplicated() {
         return true;
     }
 
@@ -42,6 +42,6 @@ public record RaftJournalSource(
 
     @Override
     public Journal open(LogPosition applied, StateMachine state) throws IOException {
-        return RaftJournal.open(config, applied, state, listener, logBehind.apply(applied), threads);
+        return RaftJournal.open(config, applied, state, listener, logAfter.apply(applied), threads);
     }
 }

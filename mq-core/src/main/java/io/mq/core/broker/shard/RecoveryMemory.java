@@ -67,7 +67,7 @@ public final class RecoveryMemory {
      *
      * @throws StartupException {@link StartupFailure#HEAP_TOO_SMALL}
      */
-    void requireRoomFor(CheckpointStore store) throws IOException {
+    void requireHeapFor(CheckpointStore store) throws IOException {
         long[] bytes = {recoveredBytes};
         store.scan(Backlogs.PAGES, (key, page) -> bytes[0] += bytesOf(Footprint.ofPage(key.number(), page)));
         if (bytes[0] > allowedBytes) {

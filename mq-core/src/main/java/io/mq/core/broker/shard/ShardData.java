@@ -123,7 +123,7 @@ public final class ShardData implements Closeable {
             throws IOException {
         long startNanos = platform.nanoClock().getAsLong();
         IncomingSnapshot.finish(directory, store);
-        memory.requireRoomFor(store);
+        memory.requireHeapFor(store);
         StateImage image = store.load();
         RequiredKeys keys = new RequiredKeys(platform.keyring());
         keys.check(image);
@@ -133,15 +133,15 @@ public final class ShardData implements Closeable {
         ShardState state = ShardState.restore(image, directory, storage);
         JournalSource.Replayed replay = memory.replay(journals, image.applied(), state);
         consistency.requireKnownLogs(state);
-        long cutBytes = state.completeRecovery();
-        if (cutBytes > 0 && journals.isLocal()) {
+        long truncatedBytes = state.completeRecovery();
+        if (truncatedBytes > 0 && journals.isLocal()) {
             LOG.log(
                     Level.WARNING,
                     "Truncated {0} bytes from the ends of logs in {1}: the node stopped before it journaled them",
-                    cutBytes,
+                    truncatedBytes,
                     directory.topics());
         }
-        if (!journals.isShared() && replay.applied().equals(LogPosition.START)) {
+        if (!journals.isReplicated() && replay.applied().equals(LogPosition.START)) {
             state.beginWithNewestLevel();
         }
         Checkpointer checkpointer = new Checkpointer(state, store, directory, platform.nanoClock());
@@ -151,7 +151,7 @@ public final class ShardData implements Closeable {
         state.setListener(listenerOf.apply(state));
         long journalFile = JournalInspection.newestFile(directory.disk(), directory.journal()) + 1;
         Journal journal = journals.open(replay.applied(), journals.isLocal() ? state : memory.guard(state));
-        if (!journals.isShared()) {
+        if (!journals.isReplicated()) {
             directory.lastStart().advanceTo(journalFile);
         }
         RecoverySummary recovery = new RecoverySummary(
@@ -190,10 +190,10 @@ public final class ShardData implements Closeable {
      * encryption is configured but not active yet: payload files are reused instead of deleted, so unencrypted messages
      * would remain on disk.
      */
-    public boolean mayKeepPayloadsApart() {
-        boolean isEncryptionAhead =
+    public boolean mayUsePayloadFiles() {
+        boolean isEncryptionPending =
                 keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
-        return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionAhead;
+        return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionPending;
     }
 
     /** Takes a checkpoint. Returns false if the disk is full. */

@@ -28,7 +28,7 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
     private static final int OPEN_FILES_MIN = 8;
 
     /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
-    public ShardDataConfig share(int shards) {
+    public ShardDataConfig perShard(int shards) {
         return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / shards), tailBytesMax / shards);
     }
 

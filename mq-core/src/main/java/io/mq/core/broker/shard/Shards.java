@@ -19,19 +19,19 @@ public final class Shards {
 
     private final List<Shard> all;
     private final StateView state;
-    private final boolean hasOthers;
+    private final boolean isReplicated;
 
     /**
      * Caches the result of {@code spreadsReaders()} once it is true. The result depends on the shards' feature levels,
      * and must not change back when a snapshot installation temporarily resets a level.
      */
-    private volatile boolean spreadsReaders;
+    private volatile boolean distributesCoordinators;
 
-    /** @param hasOthers whether the shards are replicated to other nodes */
-    public Shards(List<Shard> all, boolean hasOthers) {
+    /** @param isReplicated whether the shards are replicated to other nodes */
+    public Shards(List<Shard> all, boolean isReplicated) {
         this.all = List.copyOf(all);
         this.state = new StateView(all.stream().map(Shard::state).toList());
-        this.hasOthers = hasOthers;
+        this.isReplicated = isReplicated;
     }
 
     public List<Shard> all() {
@@ -62,18 +62,18 @@ public final class Shards {
      * Clients compute the same mapping, as specified in proto/mq_admin.proto.
      */
     public Shard coordinatorShard(String name) {
-        return spreadsReaders() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
+        return distributesCoordinators() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
     }
 
     /**
      * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
      * if the leader of the catalog shard coordinates every group, as older versions of mq expect.
      */
-    public boolean spreadsReaders() {
-        if (!spreadsReaders && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
-            spreadsReaders = true;
+    public boolean distributesCoordinators() {
+        if (!distributesCoordinators && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
+            distributesCoordinators = true;
         }
-        return spreadsReaders;
+        return distributesCoordinators;
     }
 
     public boolean haveLevel(int level) {
@@ -99,7 +99,7 @@ public final class Shards {
 
     /** Like {@link #caughtUp()}, for the given shards only. */
     public CompletableFuture<Void> caughtUp(Collection<Shard> some) {
-        return hasOthers ? passBarriers(some) : CompletableFuture.completedFuture(null);
+        return isReplicated ? passBarriers(some) : CompletableFuture.completedFuture(null);
     }
 
     /**

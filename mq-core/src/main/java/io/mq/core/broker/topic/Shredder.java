@@ -22,13 +22,13 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Shredder {
 
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /**
      * How many times a shred request checks whether the key rotation has finished. At 100 ms per check, the request
      * waits up to ten seconds. That is enough to rewrap a thousand topic keys, and is shorter than client timeouts.
      */
-    private static final int LOOKS_MAX = 100;
+    private static final int POLLS_MAX = 100;
 
     private final Shards shards;
     private final Topics topics;
@@ -55,16 +55,16 @@ public final class Shredder {
                 })
                 .thenCompose(deleted -> changeMasterKey(name))
                 .thenCompose(masterKeyId ->
-                        settled(LOOKS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
+                        awaitRotation(POLLS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
     }
 
     private long requireSpareKey() {
-        if (encryption.wantedKey().isEmpty() || !encryption.status().isComplete()) {
+        if (encryption.targetMasterKey().isEmpty() || !encryption.status().isComplete()) {
             throw refused(
                     "messages are not encrypted, so there is no key to drop; delete the topic instead, and set mq.encryption.master-key-file on all nodes to encrypt future messages");
         }
-        List<Long> succession = keyring.succession();
-        int next = succession.indexOf(encryption.wantedKey().get()) + 1;
+        List<Long> succession = keyring.rotationOrder();
+        int next = succession.indexOf(encryption.targetMasterKey().get()) + 1;
         if (next == succession.size()) {
             throw refused(
                     "shredding needs a master key that was never used; add a line 'spare KEY', with a KEY from 'openssl rand -hex 32', to mq.encryption.master-key-file and restart the node (in a cluster, all nodes, one at a time)");
@@ -91,7 +91,7 @@ public final class Shredder {
         return shards.caughtUp()
                 .thenApply(done -> requireSpareKey())
                 .thenCompose(spare ->
-                        EncryptionMaintenance.use(shards.catalog(), spare).thenApply(before -> spare))
+                        EncryptionMaintenance.switchMasterKey(shards.catalog(), spare).thenApply(before -> spare))
                 .exceptionally(failure -> {
                     throw BrokerException.of(
                             Reason.OUTCOME_UNKNOWN,
@@ -104,11 +104,11 @@ public final class Shredder {
      * Polls until the key rotation is complete. The result is false if the rotation is still incomplete after the last
      * poll. The shard leaders continue the rotation in either case.
      */
-    private CompletableFuture<Boolean> settled(int looks) {
-        boolean isSettled = encryption.isSettled();
-        return isSettled || looks == 0
-                ? CompletableFuture.completedFuture(isSettled)
-                : CompletableFuture.supplyAsync(() -> looks - 1, SOON).thenCompose(this::settled);
+    private CompletableFuture<Boolean> awaitRotation(int pollsLeft) {
+        boolean isRotationComplete = encryption.isRotationComplete();
+        return isRotationComplete || pollsLeft == 0
+                ? CompletableFuture.completedFuture(isRotationComplete)
+                : CompletableFuture.supplyAsync(() -> pollsLeft - 1, POLL_DELAY).thenCompose(this::awaitRotation);
     }
 
     private Shredded result(String topic, long masterKeyId, boolean isComplete) {

@@ -54,7 +54,7 @@ public final class TopicPropagator {
     private static CompletableFuture<Topic> delete(Shard shard, Topic topic) {
         return shard.journal()
                 .submit(new DeleteTopicCommand(topic.id()))
-                .whenComplete((deleted, failure) -> shard.data().checkpointer().want());
+                .whenComplete((deleted, failure) -> shard.data().checkpointer().requestCheckpoint());
     }
 
     private static CompletableFuture<Void> all(List<CompletableFuture<Topic>> reported) {
@@ -74,7 +74,7 @@ public final class TopicPropagator {
         }
         shard.state().catalog().topics().stream()
                 .filter(topic -> isUnknown(topic.id()))
-                .forEach(topic -> deleteWhereDeleted(shard, topic));
+                .forEach(topic -> deleteIfDeletedInCatalog(shard, topic));
     }
 
     private boolean isUnknown(int topicId) {
@@ -86,7 +86,7 @@ public final class TopicPropagator {
      * absence from the catalog is not proof enough, because this node's catalog replica may be lagging or installing a
      * snapshot.
      */
-    private void deleteWhereDeleted(Shard shard, Topic topic) {
+    private void deleteIfDeletedInCatalog(Shard shard, Topic topic) {
         Shard catalog = shards.catalog();
         log(
                 topic,

@@ -82,9 +82,9 @@ public final class Topics {
         int wanted = partitions == 0 ? 1 : partitions;
         requireNotNegative(wanted);
         requireWithinLimits(config);
-        encryption.requireNotAwaited();
+        encryption.requireNotPending();
         if (state.topic(name).isEmpty()) {
-            requireRoomFor(1, wanted, wanted);
+            requireCapacityFor(1, wanted, wanted);
         }
         return levels.raiseIfNew()
                 .thenCompose(raised -> journal.submit(
@@ -133,7 +133,7 @@ public final class Topics {
         requireNotNegative(partitions);
         requireWithinLimits(change);
         if (partitions > topic.partitions()) {
-            requireRoomFor(0, partitions, partitions - topic.partitions());
+            requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
         return journal.submit(new AlterTopicCommand(topic.id(), partitions, change))
                 .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
@@ -151,7 +151,7 @@ public final class Topics {
                 .apply(topic)
                 .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
                 .whenComplete((deleted, failure) ->
-                        shards.catalog().data().checkpointer().want())
+                        shards.catalog().data().checkpointer().requestCheckpoint())
                 // Report success even if the deletion did not reach every shard. The catalog has recorded the deletion,
                 // so each shard's leader will apply it later.
                 .thenCompose(deleted -> propagator.delete(deleted).handle((reported, failure) -> deleted));
@@ -183,7 +183,7 @@ public final class Topics {
         return new TopicDescription(topic, partitions, scheduled);
     }
 
-    private void requireRoomFor(int newTopics, int topicPartitions, int newPartitions) {
+    private void requireCapacityFor(int newTopics, int topicPartitions, int newPartitions) {
         if (state.topicCount() + newTopics > limits.topicsMax()) {
             throw Limits.reached("another topic", limits.topicsMax(), "mq.limits.topics-max");
         }

@@ -24,25 +24,25 @@ class ClockJumpDetectorTest {
         for (int hour = 0; hour < 1000; hour++) {
             pass(HOUR);
             now = now.plusSeconds(1);
-            assertThat(jumps.isWithin(HOUR)).isFalse();
+            assertThat(jumps.hasJumpedWithin(HOUR)).isFalse();
         }
     }
 
     @Test
     void jumpIsReportedOnlyWithinGivenPeriod() {
         now = now.plus(HOUR);
-        assertThat(jumps.isWithin(HOUR)).isTrue();
+        assertThat(jumps.hasJumpedWithin(HOUR)).isTrue();
         pass(HOUR.minusNanos(1));
-        assertThat(jumps.isWithin(HOUR)).isTrue();
+        assertThat(jumps.hasJumpedWithin(HOUR)).isTrue();
         pass(Duration.ofNanos(1));
-        assertThat(jumps.isWithin(HOUR)).isFalse();
+        assertThat(jumps.hasJumpedWithin(HOUR)).isFalse();
     }
 
     @Test
     void backwardJumpIsIgnoredButItsCorrectionIsDetected() {
         now = now.minus(HOUR);
-        assertThat(jumps.isWithin(HOUR)).isFalse();
+        assertThat(jumps.hasJumpedWithin(HOUR)).isFalse();
         now = now.plus(HOUR);
-        assertThat(jumps.isWithin(HOUR)).isTrue();
+        assertThat(jumps.hasJumpedWithin(HOUR)).isTrue();
     }
 }

@@ -39,7 +39,7 @@ class ProducerOpenerTest {
 
     private final ShardDataFixture catalog = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore());
     private final ShardDataFixture other = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore());
-    private final SlowJournal way = new SlowJournal(other.data().journal());
+    private final SlowJournal otherJournal = new SlowJournal(other.data().journal());
     private final SlowJournal barriers = new SlowJournal(catalog.data().journal());
     private final ProducerOpener opener = new ProducerOpener(
             new Shards(
@@ -50,7 +50,7 @@ class ProducerOpenerTest {
                                     catalog.data().journal(),
                                     Leadership.ALONE,
                                     new Barriers(barriers)),
-                            new Shard(1, other.data(), way, Leadership.ALONE, new Barriers(way))),
+                            new Shard(1, other.data(), otherJournal, Leadership.ALONE, new Barriers(otherJournal))),
                     true),
             10,
             InstantSource.fixed(ShardDataFixture.NOW));
@@ -147,11 +147,11 @@ class ProducerOpenerTest {
      */
     @Test
     void slowOpenDoesNotFenceNewerEpoch() {
-        way.hold();
+        otherJournal.hold();
         CompletableFuture<Opened> slow = opener.open(TOPIC, ProducerOpenRequest.of("t", PRODUCER));
-        way.awaitHeld();
+        otherJournal.awaitHeld();
         Opened next = open();
-        way.release();
+        otherJournal.release();
         assertFenced(slow);
         assertThat(next.epoch()).isEqualTo(2);
         assertThat(epochIn(catalog)).isEqualTo(2);

@@ -54,7 +54,7 @@ class DiskFullTest {
             return Long.MAX_VALUE - disk.usableBytes(ShardDataFixture.ROOT);
         }
 
-        boolean isTaken(Command<?> command) {
+        boolean trySubmit(Command<?> command) {
             try {
                 fixture.data().journal().submit(command).join();
                 return true;
@@ -68,14 +68,14 @@ class DiskFullTest {
 
         void publish(int number) {
             String payload = "m" + number + " " + "x".repeat(number * 37 % 900);
-            if (isTaken(ShardDataFixture.append(topic.partition(0), payload))) {
+            if (trySubmit(ShardDataFixture.append(topic.partition(0), payload))) {
                 acknowledged.add(payload);
             }
         }
 
         void commitAll() {
             long offset = acknowledged.size();
-            if (isTaken(new CommitOffsetCommand("g", topic.partition(0), offset, "", ShardDataFixture.NOW))) {
+            if (trySubmit(new CommitOffsetCommand("g", topic.partition(0), offset, "", ShardDataFixture.NOW))) {
                 committed = offset;
             }
         }
@@ -116,7 +116,7 @@ class DiskFullTest {
         }
     }
 
-    private static Set<Long> sizesOnTheWay() throws IOException {
+    private static Set<Long> diskUsageAtEachOperation() throws IOException {
         Set<Long> sizes = new TreeSet<>();
         ShardRun shardRun = new ShardRun();
         shardRun.disk.setHook((operation, path) -> sizes.add(shardRun.usedBytes()));
@@ -130,7 +130,7 @@ class DiskFullTest {
     void recoversFromFullDiskAtAnyWriteWithoutLosingAcknowledgedData() throws IOException {
         int stalls = 0;
         int refusals = 0;
-        Set<Long> sizes = sizesOnTheWay();
+        Set<Long> sizes = diskUsageAtEachOperation();
         assertThat(sizes).hasSizeGreaterThan(MESSAGES);
         for (long size : sizes) {
             String when = "disk full at %d bytes".formatted(size);

@@ -350,14 +350,14 @@ class LimitsTest {
         fixture.set("mq.limits.producer-partitions-max", "1").start();
         fixture.create("t", 2);
         fixture.broker().batchPublisher().start(ProducerOpenRequest.of("t", 1)).join();
-        publishNumbered(0, 0);
-        BrokerException refusal = refusal(() -> publishNumbered(1, 0));
+        publishIdempotent(0, 0);
+        BrokerException refusal = refusal(() -> publishIdempotent(1, 0));
         assertThat(refusal.reason()).isEqualTo(Reason.LIMIT_REACHED);
         assertThat(refusal).hasMessageContaining("mq.limits.producer-partitions-max");
-        publishNumbered(0, 1);
+        publishIdempotent(0, 1);
     }
 
-    private void publishNumbered(int partition, int sequence) {
+    private void publishIdempotent(int partition, int sequence) {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("x")));
         batch.stampProducer(1, 1, sequence);
         fixture.broker()

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetadataMemoryTest {
 
     private static final int PARTITIONS = 8;
-    private static final String NOTE = "x".repeat(4096);
+    private static final String COMMIT_METADATA = "x".repeat(4096);
 
     @TempDir
     private Path temporary;
@@ -77,7 +77,7 @@ class MetadataMemoryTest {
         account.release(account.limit());
     }
 
-    private MemoryAccount leave(Share share, long freeBytes) {
+    private MemoryAccount fillUntilFree(Share share, long freeBytes) {
         measureMetadata();
         MemoryAccount account = broker.memory().account(share);
         account.charge(account.limit() - account.used() - freeBytes);
@@ -98,19 +98,19 @@ class MetadataMemoryTest {
     @Test
     void fullBudgetRejectsNewOffsetsButAllowsUpdates() {
         fixture.publish("t", 0, "m");
-        commit("g", 0, 0, NOTE);
-        leave(Share.METADATA, 1000);
+        commit("g", 0, 0, COMMIT_METADATA);
+        fillUntilFree(Share.METADATA, 1000);
 
-        assertRefused(Share.METADATA, () -> commit("g", 1, 0, NOTE));
-        commit("g", 0, 1, NOTE);
+        assertRefused(Share.METADATA, () -> commit("g", 1, 0, COMMIT_METADATA));
+        commit("g", 0, 1, COMMIT_METADATA);
 
         broker.groups().delete("g").join();
-        commit("h", 1, 0, NOTE);
+        commit("h", 1, 0, COMMIT_METADATA);
     }
 
     @Test
     void concurrentTopicCreationsCannotExceedBudget() {
-        leave(Share.METADATA, 20_000);
+        fillUntilFree(Share.METADATA, 20_000);
         disk.shut();
 
         List<CompletableFuture<?>> creations = IntStream.range(0, 5)
@@ -139,7 +139,7 @@ class MetadataMemoryTest {
     void memoryForNewPartitionsIncludesGroupOffsets() {
         IntStream.range(0, 20).forEach(group -> commit("g" + group, 0, 0, ""));
         fixture.create("unread", 1);
-        leave(Share.METADATA, 5000);
+        fillUntilFree(Share.METADATA, 5000);
 
         assertRefused(
                 Share.METADATA,
@@ -151,7 +151,7 @@ class MetadataMemoryTest {
 
     @Test
     void nearlyFullBudgetRejectsProducersButAcceptsTopics() {
-        leave(Share.METADATA, 20_000);
+        fillUntilFree(Share.METADATA, 20_000);
 
         assertRefused(
                 Share.METADATA,
@@ -168,14 +168,14 @@ class MetadataMemoryTest {
         member.cancel();
         commit("kept", 0, 0, "");
 
-        leave(Share.METADATA, 0);
+        fillUntilFree(Share.METADATA, 0);
 
         await().untilAsserted(() -> assertThat(broker.groups().names()).containsExactly("kept"));
     }
 
     @Test
     void storedMetadataIsChargedAfterARestart() throws IOException {
-        commit("g", 0, 0, NOTE);
+        commit("g", 0, 0, COMMIT_METADATA);
         measureMetadata();
         long used = broker.memory().account(Share.METADATA).used();
 
@@ -183,13 +183,13 @@ class MetadataMemoryTest {
 
         assertThat(fixture.start().memory().account(Share.METADATA).used())
                 .isEqualTo(used)
-                .isGreaterThan(NOTE.length());
+                .isGreaterThan(COMMIT_METADATA.length());
     }
 
     @Test
     void subscriptionIsChargedForEachPartitionUntilItEnds() {
         MemoryAccount connections = broker.memory().account(Share.CONNECTIONS);
-        leave(Share.CONNECTIONS, connections.limit() / 4 + 7000);
+        fillUntilFree(Share.CONNECTIONS, connections.limit() / 4 + 7000);
         long before = connections.used();
 
         Subscription first = broker.consumers().subscribe(request(""), new RecordingSubscriber(0));

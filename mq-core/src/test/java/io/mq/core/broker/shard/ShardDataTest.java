@@ -37,12 +37,12 @@ class ShardDataTest {
                     .journal()
                     .submit(new RaiseLevelCommand(FeatureLevels.PAYLOADS - 1))
                     .join();
-            assertThat(shard.data().mayKeepPayloadsApart()).isFalse();
+            assertThat(shard.data().mayUsePayloadFiles()).isFalse();
             shard.data()
                     .journal()
                     .submit(new RaiseLevelCommand(FeatureLevels.PAYLOADS))
                     .join();
-            assertThat(shard.data().mayKeepPayloadsApart()).isTrue();
+            assertThat(shard.data().mayUsePayloadFiles()).isTrue();
         }
     }
 
@@ -53,12 +53,12 @@ class ShardDataTest {
                 key -> Optional.of("0123456789abcdef".repeat(4)).filter(value -> key.equals(MASTER_KEY)));
         Keyring keyring = Keyring.of(MasterSecrets.from(configuration, new NioDisk()), new Random(1));
         try (ShardDataFixture shard = ShardDataFixture.with(keyring)) {
-            assertThat(shard.data().mayKeepPayloadsApart()).isFalse();
+            assertThat(shard.data().mayUsePayloadFiles()).isFalse();
             shard.data()
                     .journal()
                     .submit(new UseMasterKeyCommand(keyring.masterKeyId().orElseThrow()))
                     .join();
-            assertThat(shard.data().mayKeepPayloadsApart()).isTrue();
+            assertThat(shard.data().mayUsePayloadFiles()).isTrue();
         }
     }
 }

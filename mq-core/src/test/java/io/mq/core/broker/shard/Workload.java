@@ -65,7 +65,7 @@ final class Workload {
     /** The commands that will be submitted together. */
     private final List<Command<?>> burst = new ArrayList<>();
 
-    private final List<CompletableFuture<?>> underWay = new ArrayList<>();
+    private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
 
     private int records;
 
@@ -183,29 +183,29 @@ final class Workload {
             for (int i = 0; i < steps; i++) {
                 step(fixture);
             }
-            settle(fixture);
+            submitAndAwait(fixture);
         }
     }
 
-    private void settle(ShardDataFixture fixture) throws Exception {
+    private void submitAndAwait(ShardDataFixture fixture) throws Exception {
         submitBurst(fixture);
-        for (CompletableFuture<?> each : underWay) {
+        for (CompletableFuture<?> each : inFlight) {
             each.get();
         }
-        underWay.clear();
+        inFlight.clear();
     }
 
     /** Waits for all in-flight commands, and returns the reasons of those that failed, in order. */
     List<Reason> failures() {
         List<Reason> reasons = new ArrayList<>();
-        for (CompletableFuture<?> each : underWay) {
+        for (CompletableFuture<?> each : inFlight) {
             try {
                 each.join();
             } catch (CompletionException e) {
                 reasons.add(((BrokerException) e.getCause()).reason());
             }
         }
-        underWay.clear();
+        inFlight.clear();
         return reasons;
     }
 
@@ -292,7 +292,7 @@ final class Workload {
         long start = random.nextInt(end + 1);
         next.starts.merge(partition, start, Math::max);
         submit(next, new AdvanceLogStartCommand(partition, start));
-        settle(fixture);
+        submitAndAwait(fixture);
         fixture.log(partition).deleteObsolete();
     }
 
@@ -344,7 +344,7 @@ final class Workload {
             Model opened = expected.getLast().copy();
             opened.epoch++;
             submit(opened, new OpenProducerCommand(PRODUCER, anyTopic(opened).id(), ShardDataFixture.NOW));
-            settle(fixture);
+            submitAndAwait(fixture);
         }
         Model next = expected.getLast().copy();
         PartitionId partition = anyPartition(next);
@@ -361,7 +361,7 @@ final class Workload {
             return append;
         };
         silence.run();
-        underWay.add(fixture.data().journal().submit(unanswered.get()));
+        inFlight.add(fixture.data().journal().submit(unanswered.get()));
         assertThat(failures()).containsExactly(Reason.OUTCOME_UNKNOWN);
     }
 
@@ -393,7 +393,7 @@ final class Workload {
         CompletableFuture<Void> isComplete = new CompletableFuture<>();
         var unused = journal.view(position -> isComplete.join());
         for (Command<?> command : burst) {
-            underWay.add(journal.submit(command).thenRun(expected::removeFirst));
+            inFlight.add(journal.submit(command).thenRun(expected::removeFirst));
         }
         burst.clear();
         isComplete.complete(null);

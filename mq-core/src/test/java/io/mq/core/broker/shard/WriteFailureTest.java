@@ -68,7 +68,7 @@ class WriteFailureTest {
          * truncation. Spare journal files are exempt, because they are not in use yet. A failed directory operation can
          * simply be retried.
          */
-        boolean mattersForEver() {
+        boolean isFatal() {
             return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare");
         }
 
@@ -115,12 +115,12 @@ class WriteFailureTest {
             runUntilFailure(workload, fixture, hook);
             if (fixture.data().journal().isHealthy()) {
                 healthy++;
-                assertThat(hook.mattersForEver())
+                assertThat(hook.isFatal())
                         .as("must stop the shard: " + hook)
                         .isFalse();
             } else {
                 poisoned++;
-                assertNothingIsTaken(fixture, hook);
+                assertCommandsAreRejected(fixture, hook);
             }
             assertThat(hook.retries)
                     .as("what was done to the file after " + hook)
@@ -155,7 +155,7 @@ class WriteFailureTest {
         }
     }
 
-    private static void assertNothingIsTaken(ShardDataFixture fixture, FailingOnce hook) {
+    private static void assertCommandsAreRejected(ShardDataFixture fixture, FailingOnce hook) {
         try {
             fixture.data().journal().submit(new DeleteGroupCommand("g")).join();
             throw new AssertionError("a command was taken after " + hook);

@@ -36,10 +36,10 @@ public final class Upgrade {
     }
 
     public Fault asFault() {
-        return new Fault(FaultKind.ROLL, cluster.nodes(), "upgrade", this::exchange, Duration.ZERO, this::end);
+        return new Fault(FaultKind.ROLL, cluster.nodes(), "upgrade", this::rollVersions, Duration.ZERO, this::end);
     }
 
-    private void exchange() throws IOException, InterruptedException, StuckException {
+    private void rollVersions() throws IOException, InterruptedException, StuckException {
         for (Node node : cluster.nodes()) {
             node.runJar(after);
             FaultGenerator.restart(cluster, node);
@@ -74,13 +74,13 @@ public final class Upgrade {
                 .build();
         HttpClient http = HttpClient.newHttpClient();
         long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
-        HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
-        while (answer.statusCode() == 503 && System.nanoTime() < end) {
+        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        while (response.statusCode() == 503 && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            answer = http.send(request, BodyHandlers.ofString());
+            response = http.send(request, BodyHandlers.ofString());
         }
-        if (answer.statusCode() != 200) {
-            throw cluster.stuck("the upgrade could not be finished: " + answer.body());
+        if (response.statusCode() != 200) {
+            throw cluster.stuck("the upgrade could not be finished: " + response.body());
         }
     }
 

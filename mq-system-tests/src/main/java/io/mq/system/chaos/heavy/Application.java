@@ -39,7 +39,7 @@ final class Application {
         this.name = name;
         this.round = round;
         this.node = node;
-        this.api = round.own(new Api(node));
+        this.api = round.register(new Api(node));
     }
 
     String name() {
@@ -57,15 +57,15 @@ final class Application {
     /**
      * Records the description of a step, including its randomly chosen sizes. The steps are printed if the round fails.
      */
-    void begins(String step) {
+    void recordStep(String step) {
         steps.add(step);
     }
 
     /** Makes a call on this application's connection. {@link Round#call} describes retries and failures. */
     <T> T call(Function<Api, T> call) {
-        T answer = round.call(() -> call.apply(api));
+        T response = round.call(() -> call.apply(api));
         answeredCalls.increment();
-        return answer;
+        return response;
     }
 
     void send(Consumer<Api> call) {

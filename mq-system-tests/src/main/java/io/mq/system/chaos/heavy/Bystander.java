@@ -30,7 +30,7 @@ abstract class Bystander {
 
     private Bystander(Round round, Node node, String topic) {
         this.round = round;
-        this.api = round.own(new Api(node));
+        this.api = round.register(new Api(node));
         this.topic = topic;
     }
 
@@ -51,7 +51,7 @@ abstract class Bystander {
      * Creates the topic and sends a first message. That message is not measured, because a newly started node is slow.
      */
     void warmUp() {
-        persist(() -> api.rest("POST", "topics", Map.of("name", topic)));
+        retry(() -> api.rest("POST", "topics", Map.of("name", topic)));
         sendOne();
         acknowledge();
     }
@@ -67,15 +67,15 @@ abstract class Bystander {
     }
 
     private void sendOne() {
-        long offset = persist(this::publish);
+        long offset = retry(this::publish);
         boolean hasArrived = false;
         while (!hasArrived) {
-            hasArrived = persist(() -> receive(offset));
+            hasArrived = retry(() -> receive(offset));
         }
     }
 
     /** Retries a call until it succeeds or the round ends. A failure that indicates a server bug is thrown instead. */
-    final <T> T persist(Supplier<T> call) {
+    final <T> T retry(Supplier<T> call) {
         while (true) {
             try {
                 return round.call(call);
@@ -159,7 +159,7 @@ abstract class Bystander {
 
         @Override
         void acknowledge() {
-            persist(() -> api.rest("POST", groupPath() + "settle", Map.of("results", acks)));
+            retry(() -> api.rest("POST", groupPath() + "settle", Map.of("results", acks)));
             acks.clear();
         }
 

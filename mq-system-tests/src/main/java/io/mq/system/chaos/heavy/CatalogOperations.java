@@ -48,7 +48,7 @@ final class CatalogOperations {
     static void manyPartitions(Application app, RandomChoices choices) {
         int partitions = choices.upTo(TOPIC_PARTITIONS_MAX);
         int topics = choices.upTo(Math.min(TOPICS_MAX, PARTITIONS_MAX / partitions));
-        app.begins("%d topics of %d partitions, with a message in each".formatted(topics, partitions));
+        app.recordStep("%d topics of %d partitions, with a message in each".formatted(topics, partitions));
         app.inParallel(THREADS, topics, choices, (i, own) -> {
             Topic topic = app.createTopic("-" + i, partitions);
             for (int partition = 0; partition < partitions; partition++) {
@@ -68,7 +68,7 @@ final class CatalogOperations {
         Topic topic = app.createTopic("", choices.upTo(TOPIC_PARTITIONS_MAX));
         int groups = choices.upTo(GROUPS_MAX);
         int chars = choices.upTo(METADATA_CHARS_MAX);
-        app.begins("%d groups commit in %d partitions, with metadata of %d characters"
+        app.recordStep("%d groups commit in %d partitions, with metadata of %d characters"
                 .formatted(groups, topic.partitions(), chars));
         app.inParallel(
                 4 * THREADS, groups, choices, (i, own) -> commitEverywhere(topic, app.group("-" + i), own, chars));
@@ -126,7 +126,7 @@ final class CatalogOperations {
         int groups = choices.upTo(GROUPS_MAX);
         boolean areQueues = choices.oneIn(2);
         int filterTerms = choices.oneIn(2) ? 0 : choices.upTo(FILTER_TERMS_MAX);
-        app.begins("%d %s groups on %d partitions, with filters of %d terms"
+        app.recordStep("%d %s groups on %d partitions, with filters of %d terms"
                 .formatted(groups, areQueues ? "queue" : "log", topic.partitions(), filterTerms));
         app.inParallel(
                 THREADS, topic.partitions(), choices, (i, own) -> topic.publish(i, Topic.message(own.bytes(10))));
@@ -165,7 +165,7 @@ final class CatalogOperations {
         String group = app.group("");
         int streams = choices.upTo(STREAMS_MAX);
         Duration time = Duration.ofSeconds(3);
-        app.begins("%d streams on %d partitions".formatted(streams, topic.partitions()));
+        app.recordStep("%d streams on %d partitions".formatted(streams, topic.partitions()));
         app.inParallel(streams, streams, choices, (i, own) -> {
             if (i < THREADS) {
                 topic.publish(i % topic.partitions(), Topic.message(own.bytes(100)));
@@ -194,7 +194,7 @@ final class CatalogOperations {
         int users = choices.upTo(100);
         int rolesMax = choices.upTo(2000);
         int chars = choices.upTo(ROLE_CHARS_MAX);
-        app.begins("%d users with up to %d roles of %d characters".formatted(users, rolesMax, chars));
+        app.recordStep("%d users with up to %d roles of %d characters".formatted(users, rolesMax, chars));
         Map<String, Integer> roleHashes = new ConcurrentHashMap<>();
         app.expect(api -> {
             Map<String, Integer> found =

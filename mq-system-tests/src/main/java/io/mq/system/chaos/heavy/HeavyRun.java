@@ -93,7 +93,7 @@ public final class HeavyRun {
             while (number < rounds && round.findings().isEmpty()) {
                 number++;
                 round = new Round(cluster.nodes());
-                play(cluster, round, number, operations, new RandomChoices(HeavyReport.seedOfRound(seed, number)));
+                runRound(cluster, round, number, operations, new RandomChoices(HeavyReport.seedOfRound(seed, number)));
             }
             return new HeavyReport(
                     seed,
@@ -140,7 +140,7 @@ public final class HeavyRun {
         return options.serverJar == null ? server : server.withJar(options.serverJar);
     }
 
-    private void play(Cluster cluster, Round round, int number, List<Operation> operations, RandomChoices choices)
+    private void runRound(Cluster cluster, Round round, int number, List<Operation> operations, RandomChoices choices)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         Node victim = choices.oneOf(cluster.nodes());
@@ -158,7 +158,7 @@ public final class HeavyRun {
         awaitLoad(
                 round, load, Duration.ofMillis(choices.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
         reportDeaths(round);
-        Duration stall = judgeStalls(round);
+        Duration stall = checkStalls(round);
         round.endByKilling(victim);
         if (round.findings().isEmpty()) {
             restartAndCheck(cluster, round, victim, applications, operations.contains(Operation.FULL_DISK));
@@ -189,7 +189,7 @@ public final class HeavyRun {
             var unused = round.startObserver(bystander.topic, () -> bystander.run(clock));
         }
         for (Node node : round.nodes()) {
-            Api api = round.own(new Api(node));
+            Api api = round.register(new Api(node));
             Runnable checkBudget = () -> MemoryShares.findExceeded(round.call(() -> api.rest("GET", "node", Map.of())))
                     .forEach(excess -> round.report(Finding.OVER_BUDGET, node.id() + ": " + excess));
             repeat(round, "budget of " + node.id(), BUDGET_INTERVAL, checkBudget);
@@ -213,7 +213,7 @@ public final class HeavyRun {
     }
 
     private List<CompletableFuture<Void>> startDeletions(Round round) {
-        Api api = round.own(new Api(round.nodes().get(0)));
+        Api api = round.register(new Api(round.nodes().get(0)));
         List<CompletableFuture<Void>> threads = new ArrayList<>();
         for (int i = 0; i < DELETING_THREADS; i++) {
             threads.add(round.start("deletions", () -> {
@@ -266,7 +266,7 @@ public final class HeavyRun {
         return stall.compareTo(Duration.ofSeconds(options.stallSeconds)) > 0;
     }
 
-    private Duration judgeStalls(Round round) {
+    private Duration checkStalls(Round round) {
         Duration longest = Duration.ZERO;
         for (Map.Entry<String, Duration> bystander : round.longestStalls().entrySet()) {
             Duration stall = bystander.getValue();

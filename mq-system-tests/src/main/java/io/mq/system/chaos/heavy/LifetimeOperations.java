@@ -44,7 +44,7 @@ final class LifetimeOperations {
         int bytes = choices.oneIn(3) ? choices.upTo(MEGABYTE) : choices.upTo(100);
         int count = choices.upTo(Math.min(2000, MEGABYTE / bytes));
         int batches = choices.upTo(BATCHES_MAX);
-        app.begins("%d scheduled batches of %d records of %d bytes in %d partitions"
+        app.recordStep("%d scheduled batches of %d records of %d bytes in %d partitions"
                 .formatted(batches, count, bytes, topic.partitions()));
         RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(choices.bytes(bytes)));
         AtomicLong dueSoon = new AtomicLong();
@@ -90,12 +90,12 @@ final class LifetimeOperations {
         int count = 1 + choices.upTo(10_000);
         int batches = choices.upTo(BATCHES_MAX);
         Compression compression = choices.oneOf(List.of(Compression.values()));
-        app.begins("%d batches of %d records with a ttl, compression %s".formatted(batches, count, compression));
-        Record lasting = Topic.message(choices.bytes(10));
-        Record expiring = lasting.toBuilder()
+        app.recordStep("%d batches of %d records with a ttl, compression %s".formatted(batches, count, compression));
+        Record withoutTtl = Topic.message(choices.bytes(10));
+        Record expiring = withoutTtl.toBuilder()
                 .putHeaders("mq.ttl", Integer.toString(choices.upTo(TTL_MILLIS_MAX)))
                 .build();
-        RecordBatch batch = Topic.batch(compression, count, i -> i == count - 1 ? lasting : expiring);
+        RecordBatch batch = Topic.batch(compression, count, i -> i == count - 1 ? withoutTtl : expiring);
         app.expect(api -> findBreachOfExpiry(api, topic, count));
         for (int i = 0; i < batches; i++) {
             topic.publish(0, batch);
@@ -137,7 +137,7 @@ final class LifetimeOperations {
         parkOneMessage(topic, choices);
         publishMegabytes(topic, choices, 16);
         int spareMegabytes = choices.between(-32, 32);
-        app.begins("the disk is filled to %d MiB above its reserve".formatted(spareMegabytes));
+        app.recordStep("the disk is filled to %d MiB above its reserve".formatted(spareMegabytes));
         app.round().fillDisks(DISK_RESERVE_BYTES + (long) spareMegabytes * MEGABYTE);
         app.inParallel(2, 2, choices, (i, own) -> {
             if (i == 0) {
@@ -158,7 +158,7 @@ final class LifetimeOperations {
         Application app = topic.owner();
         String group = QueueOperations.createQueueGroup(app, "");
         ByteString payload = choices.bytes(choices.upTo(Topic.MESSAGE_BYTES_MAX));
-        app.begins("parks a message of %d bytes".formatted(payload.size()));
+        app.recordStep("parks a message of %d bytes".formatted(payload.size()));
         topic.publish(0, Topic.message(payload));
         for (Message message : QueueOperations.receive(topic, group, 1)) {
             Settlement park = Settlement.newBuilder()
@@ -182,7 +182,7 @@ final class LifetimeOperations {
 
     private static void publishMegabytes(Topic topic, RandomChoices choices, int megabytes) {
         int count = choices.upTo(10_000);
-        topic.owner().begins("%d batches of 1 MiB with %d records".formatted(megabytes, count));
+        topic.owner().recordStep("%d batches of 1 MiB with %d records".formatted(megabytes, count));
         RecordBatch batch = Topic.batch(Compression.NONE, count, i -> Topic.message(choices.bytes(MEGABYTE / count)));
         topic.owner().inParallel(THREADS, megabytes, choices, (i, own) -> topic.publish(i % topic.partitions(), batch));
     }
@@ -196,7 +196,7 @@ final class LifetimeOperations {
         Record message = Topic.message(choices.bytes(choices.upTo(MEGABYTE)));
         String group = app.group("");
         int clients = 1 + choices.upTo(16);
-        app.begins("%d clients with messages of %d bytes in %d partitions"
+        app.recordStep("%d clients with messages of %d bytes in %d partitions"
                 .formatted(clients, message.getPayload().size(), topic.partitions()));
         app.inParallel(clients + 1, clients + 1, choices, (i, own) -> {
             if (i == clients) {

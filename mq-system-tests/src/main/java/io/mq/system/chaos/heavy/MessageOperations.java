@@ -34,7 +34,7 @@ final class MessageOperations {
 
     static void largeMessages(Application app, RandomChoices choices) {
         Record message = Topic.message(choices.bytes(choices.upTo(MESSAGE_BYTES_MAX)));
-        app.begins("payloads of %d bytes".formatted(message.getPayload().size()));
+        app.recordStep("payloads of %d bytes".formatted(message.getPayload().size()));
         publishAndRead(app, choices, message);
     }
 
@@ -45,7 +45,7 @@ final class MessageOperations {
         for (int i = 0; i < headers; i++) {
             message.putHeaders("h" + i, choices.letters(valueChars));
         }
-        app.begins("%d headers of %d characters, keys of %d bytes"
+        app.recordStep("%d headers of %d characters, keys of %d bytes"
                 .formatted(headers, valueChars, message.getKey().size()));
         publishAndRead(app, choices, message.build());
     }
@@ -54,7 +54,7 @@ final class MessageOperations {
         int count = choices.upTo(Math.min(MESSAGES_MAX, VOLUME_BYTES_MAX / template.getSerializedSize()));
         int publishers = choices.upTo(PUBLISHERS_MAX);
         Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX));
-        app.begins("%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
+        app.recordStep("%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
         app.inParallel(publishers, count, choices, (i, own) -> {
             Record message = withOwnKey(template, own);
             if (own.oneIn(2)) {
@@ -95,7 +95,7 @@ final class MessageOperations {
                 TopicConfig.newBuilder().setValidateCompressed(choices.oneIn(2)).build();
         Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX), config);
         int batches = topic.partitions() * choices.between(1, 2);
-        app.begins("%d batches of %d records of %d bytes to %d partitions, compression %s, validated %s"
+        app.recordStep("%d batches of %d records of %d bytes to %d partitions, compression %s, validated %s"
                 .formatted(
                         batches,
                         count,

@@ -51,7 +51,7 @@ final class QueueOperations {
         List<Action> actions = choices.oneIn(3)
                 ? List.of(Action.ACK, Action.RELEASE, Action.NACK, Action.REJECT, Action.PARK)
                 : List.of(choices.oneOf(FAILURES));
-        app.begins("%d groups settle %d messages in each of %d partitions by %s, with reasons of %d characters"
+        app.recordStep("%d groups settle %d messages in each of %d partitions by %s, with reasons of %d characters"
                 .formatted(groups, perPartition, topic.partitions(), actions, reasonChars));
         app.inParallel(
                 WORKERS_MAX,
@@ -75,7 +75,7 @@ final class QueueOperations {
         Topic topic = app.createTopic("", choices.upTo(WORKERS_MAX));
         int batches = choices.upTo(KEYED_MESSAGES_MAX / Reader.MESSAGES_MAX);
         int keys = choices.upTo(KEYED_MESSAGES_MAX);
-        app.begins("%d messages with %d keys in %d partitions"
+        app.recordStep("%d messages with %d keys in %d partitions"
                 .formatted(batches * Reader.MESSAGES_MAX, keys, topic.partitions()));
         app.inParallel(
                 WORKERS_MAX,
@@ -143,7 +143,7 @@ final class QueueOperations {
         private final Application app;
         private final String group;
         private final String path;
-        private final QueueAccount account;
+        private final QueueStatisticsCheck account;
 
         private boolean isAccountExpected;
 
@@ -152,7 +152,7 @@ final class QueueOperations {
             this.app = topic.owner();
             this.group = group;
             this.path = "topics/%s/groups/%s/".formatted(topic.name(), group);
-            this.account = new QueueAccount(group, topic.ledger()::messages);
+            this.account = new QueueStatisticsCheck(group, topic.ledger()::messages);
         }
 
         void work(RandomChoices choices, List<Action> actions, int reasonChars) {
@@ -204,7 +204,7 @@ final class QueueOperations {
                     .getAsJsonArray("results")
                     .asList();
             return answers.stream()
-                    .map(answer -> answer.getAsJsonObject().get("ok").getAsBoolean())
+                    .map(response -> response.getAsJsonObject().get("ok").getAsBoolean())
                     .toList();
         }
 

@@ -46,7 +46,7 @@ enum Reader {
         int readers = choices.upTo(READERS_MAX);
         List<Reader> kinds = drawKinds(choices);
         String group = app.group("-readers");
-        app.begins("%d readers %s".formatted(readers, kinds));
+        app.recordStep("%d readers %s".formatted(readers, kinds));
         app.inParallel(readers, readers * CALLS_PER_READER, choices, (i, own) -> {
             Reader kind = own.oneOf(kinds);
             app.send(api -> kind.read(api, topic, i % topic.partitions(), group, Duration.ofMillis(WAIT_MILLIS)));

@@ -59,7 +59,7 @@ final class Round {
     }
 
     /** Registers a connection to be closed at the end of the round. */
-    synchronized <T extends Closeable> T own(T connection) {
+    synchronized <T extends Closeable> T register(T connection) {
         connections.add(connection);
         if (isOver) {
             closeConnections();

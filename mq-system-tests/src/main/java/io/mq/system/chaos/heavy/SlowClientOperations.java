@@ -26,14 +26,14 @@ final class SlowClientOperations {
 
     static void slowClients(Application app, RandomChoices choices) {
         int bytesPerSecond = (16 << 10) * choices.upTo(64);
-        app.begins("links of %d bytes per second".formatted(bytesPerSecond));
+        app.recordStep("links of %d bytes per second".formatted(bytesPerSecond));
         run(app, choices, bytesPerSecond, Long.MAX_VALUE);
     }
 
     /** Runs clients that stop in the middle of a request or response, as if their machine had lost power. */
     static void deadClients(Application app, RandomChoices choices) {
         int bytesMax = 1024 + choices.upTo(1 << 20);
-        app.begins("links that go silent after %d bytes".formatted(bytesMax));
+        app.recordStep("links that go silent after %d bytes".formatted(bytesMax));
         run(app, choices, FAST_BYTES_PER_SECOND, bytesMax);
     }
 
@@ -43,9 +43,9 @@ final class SlowClientOperations {
         Topic topic = app.createTopic("-backlog", 1);
         int streams = choices.upTo(PAUSED_STREAMS_MAX);
         int backlog = choices.upTo(Reader.MESSAGES_MAX);
-        app.begins("%d subscribers that resume %d messages behind".formatted(streams, backlog));
+        app.recordStep("%d subscribers that resume %d messages behind".formatted(streams, backlog));
         topic.publish(0, Topic.batch(Compression.NONE, backlog, i -> Topic.message(choices.bytes(500))));
-        List<Api> connections = Stream.generate(() -> round.own(new Api(app.node())))
+        List<Api> connections = Stream.generate(() -> round.register(new Api(app.node())))
                 .limit(streams / STREAMS_PER_CONNECTION + 1)
                 .toList();
         SubscribeRequest subscribe =
@@ -71,7 +71,7 @@ final class SlowClientOperations {
         int clients = choices.upTo(CLIENTS_MAX);
         int publishers = choices.oneIn(2) ? 0 : choices.upTo(clients);
         List<Reader> readers = Reader.drawKinds(choices);
-        app.begins("%d publishers and %d readers %s of messages of %d bytes"
+        app.recordStep("%d publishers and %d readers %s of messages of %d bytes"
                 .formatted(publishers, clients - publishers, readers, payload.length));
         for (int i = 0; i < MESSAGES; i++) {
             topic.publish(0, message);
@@ -79,7 +79,7 @@ final class SlowClientOperations {
         SlowLink grpc = SlowLink.open(round, app.node().grpcAddress(), bytesPerSecond, bytesMax);
         SlowLink http = SlowLink.open(round, URI.create(app.node().httpUrl()).getAuthority(), bytesPerSecond, bytesMax);
         app.inParallel(clients, clients, choices, (i, own) -> {
-            Api api = round.own(new Api(grpc.address(), "http://" + http.address()));
+            Api api = round.register(new Api(grpc.address(), "http://" + http.address()));
             if (i >= publishers) {
                 Reader reader = own.oneOf(readers);
                 round.send(() -> reader.read(api, topic, 0, group, STREAM_TIME));

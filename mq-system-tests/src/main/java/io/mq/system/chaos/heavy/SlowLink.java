@@ -35,7 +35,7 @@ final class SlowLink implements Closeable {
     static SlowLink open(Round round, String nodeAddress, int bytesPerSecond, long bytesMax) {
         try {
             ServerSocket listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-            SlowLink link = round.own(new SlowLink(round, listener, nodeAddress, bytesPerSecond, bytesMax));
+            SlowLink link = round.register(new SlowLink(round, listener, nodeAddress, bytesPerSecond, bytesMax));
             var unused = round.start("slow link", link::accept);
             return link;
         } catch (IOException e) {
@@ -58,8 +58,8 @@ final class SlowLink implements Closeable {
     private void accept() {
         try {
             while (!round.isOver()) {
-                Socket client = round.own(listener.accept());
-                Socket node = round.own(new Socket());
+                Socket client = round.register(listener.accept());
+                Socket node = round.register(new Socket());
                 // Keep the receive buffer small. Otherwise the kernel would accept megabytes, and the node would not
                 // notice that the client is slow.
                 node.setReceiveBufferSize(CHUNK_BYTES);

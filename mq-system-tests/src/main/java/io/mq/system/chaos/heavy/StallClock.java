@@ -11,7 +11,7 @@ final class StallClock {
 
     private final LongSupplier nanoTime;
 
-    private boolean isUnderWay;
+    private boolean isInFlight;
     private boolean isStopped;
     private long sentNanos;
     private long longestNanos;
@@ -21,13 +21,13 @@ final class StallClock {
     }
 
     synchronized void sending() {
-        isUnderWay = true;
+        isInFlight = true;
         sentNanos = nanoTime.getAsLong();
     }
 
     synchronized void delivered() {
         measure();
-        isUnderWay = false;
+        isInFlight = false;
     }
 
     /** Stops measuring. Call this before causing a deliberate stall, such as by killing a node or filling a disk. */
@@ -42,7 +42,7 @@ final class StallClock {
     }
 
     private void measure() {
-        if (isUnderWay && !isStopped) {
+        if (isInFlight && !isStopped) {
             longestNanos = Math.max(longestNanos, nanoTime.getAsLong() - sentNanos);
         }
     }

@@ -75,10 +75,10 @@ record Topic(Application owner, String name, int partitions, TopicLedger ledger)
     /** Publishes as JSON, or as a raw body if {@code prefersPlain} is set and the message has only a payload. */
     void publishOverRest(int partition, Record message, boolean prefersPlain) {
         String path = "topics/%s/messages".formatted(name);
-        JsonObject answer;
+        JsonObject response;
         if (prefersPlain && !message.hasKey() && message.getHeadersCount() == 0) {
             byte[] payload = message.getPayload().toByteArray();
-            answer = owner.call(api -> api.postBytes(path + "?partition=" + partition, payload));
+            response = owner.call(api -> api.postBytes(path + "?partition=" + partition, payload));
         } else {
             Map<String, Object> body = new HashMap<>(Map.of(
                     "partition",
@@ -90,9 +90,9 @@ record Topic(Application owner, String name, int partitions, TopicLedger ledger)
             if (message.hasKey()) {
                 body.put("key", base64(message.getKey()));
             }
-            answer = owner.call(api -> api.rest("POST", path, body));
+            response = owner.call(api -> api.rest("POST", path, body));
         }
-        ledger.acknowledged(partition, answer.get("offset").getAsLong(), message);
+        ledger.acknowledged(partition, response.get("offset").getAsLong(), message);
     }
 
     private static String base64(ByteString bytes) {

@@ -52,7 +52,7 @@ final class GroupConsumer implements Probe {
         try {
             while (messages.hasNext()) {
                 Message message = messages.next();
-                gaps.moved(System.nanoTime());
+                gaps.recordProgress(System.nanoTime());
                 ledger.sent(message.getPartition(), message.getOffset());
                 if (message.getOffset() % COMMIT_EVERY == 0) {
                     commit(connection, message.getPartition(), message.getOffset() + 1);

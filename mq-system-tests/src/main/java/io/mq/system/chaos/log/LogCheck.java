@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reads one partition and compares it with the ledger of acknowledged messages. Each check resumes where the previous
- * one ended, while {@link #checkKept} rereads all retained messages. Not thread-safe.
+ * one ended, while {@link #checkRetained} rereads all retained messages. Not thread-safe.
  */
 final class LogCheck {
 
@@ -69,14 +69,14 @@ final class LogCheck {
     /**
      * Checks the messages that are new since the last check.
      *
-     * @param promised the highest acknowledged offset plus one. The caller must determine it before requesting
+     * @param acknowledgedEnd the highest acknowledged offset plus one. The caller must determine it before requesting
      *     {@code log}, or newer messages would appear to be lost.
      * @param log the server's description of the partition
      */
-    void check(Connection connection, long promised, PartitionDescription log, Findings findings) {
+    void check(Connection connection, long acknowledgedEnd, PartitionDescription log, Findings findings) {
         long end = log.getEndOffset();
         findings.lost(
-                ledger.acknowledgedBetween(end, promised),
+                ledger.acknowledgedBetween(end, acknowledgedEnd),
                 "partition %d ends at %d, but later offsets were acknowledged".formatted(partition, end));
         if (log.getStartOffset() > nextOffset) {
             checkRetention(log, findings);
@@ -95,7 +95,7 @@ final class LogCheck {
         long gone = ledger.acknowledgedBetween(nextOffset, log.getStartOffset());
         String what = "partition %d starts at %d and has %d bytes; acknowledged messages from offset %d were deleted"
                 .formatted(partition, log.getStartOffset(), log.getBytes(), nextOffset);
-        if (log.getBytes() < LogWorkload.KEPT_BYTES) {
+        if (log.getBytes() < LogWorkload.RETENTION_BYTES) {
             findings.lost(gone, what);
         } else {
             findings.unchecked(gone, what);
@@ -106,7 +106,7 @@ final class LogCheck {
      * Checks all retained messages again. This affects neither the duplicate count nor the offset at which the next
      * incremental check resumes.
      */
-    void checkKept(Connection connection, PartitionDescription log, Findings findings) {
+    void checkRetained(Connection connection, PartitionDescription log, Findings findings) {
         LogCheck again = new LogCheck(topic, partition, seed, ledger, mode);
         again.nextOffset = log.getStartOffset();
         again.lastSequence = UNKNOWN;

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class LogWorkload implements Workload {
 
     /** The producers of a single-node run. The element at index i is the mode of the producer for partition i. */
-    private static final List<ProducerMode> OF_ONE_SERVER = List.of(
+    private static final List<ProducerMode> SINGLE_NODE_PRODUCERS = List.of(
             ProducerMode.SERIAL,
             ProducerMode.SERIAL,
             ProducerMode.SERIAL,
@@ -45,7 +45,7 @@ public final class LogWorkload implements Workload {
             ProducerMode.IDEMPOTENT);
 
     /** A cluster gets fewer producers than a single node, because every node stores every message. */
-    private static final List<ProducerMode> OF_A_CLUSTER = List.of(
+    private static final List<ProducerMode> CLUSTER_PRODUCERS = List.of(
             ProducerMode.SERIAL_WITH_FAILOVER,
             ProducerMode.SERIAL_WITH_FAILOVER,
             ProducerMode.SERIAL_WITH_FAILOVER,
@@ -84,13 +84,13 @@ public final class LogWorkload implements Workload {
      * are deleted. A long run does reach this size, which bounds its disk use and lets some kills occur while retention
      * is deleting segments.
      */
-    static final long KEPT_BYTES = 64 << 20;
+    static final long RETENTION_BYTES = 64 << 20;
 
     /**
      * If the partitions do not change for this long, retention is assumed to have finished. The time covers several
      * retention runs.
      */
-    private static final Duration RETENTION_SETTLES = RETENTION_INTERVAL.multipliedBy(10);
+    private static final Duration RETENTION_QUIET_TIME = RETENTION_INTERVAL.multipliedBy(10);
 
     /** The threads that check the partitions in parallel, one per partition. */
     private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(task -> {
@@ -132,7 +132,7 @@ public final class LogWorkload implements Workload {
     /**
      * Whether all groups must keep up with the producers. If set, the workload also runs the long-lived Java consumer.
      */
-    private boolean isKeptUpWith;
+    private boolean groupsMustKeepUp;
 
     private int rebalancingGroups;
 
@@ -164,18 +164,18 @@ public final class LogWorkload implements Workload {
 
     /** Returns a workload that saturates a single node. */
     public static LogWorkload ofOneServer(long seed) {
-        return new LogWorkload(seed, OF_ONE_SERVER, Pace.UNBOUND, Pace.UNBOUND, IDEMPOTENT_PACE);
+        return new LogWorkload(seed, SINGLE_NODE_PRODUCERS, Pace.UNLIMITED, Pace.UNLIMITED, IDEMPOTENT_PACE);
     }
 
     /** Returns a workload that leaves a small cluster enough CPU time for elections. */
     public static LogWorkload ofACluster(long seed) {
-        return new LogWorkload(seed, OF_A_CLUSTER, Pace.UNBOUND, CLUSTER_PACE, CLUSTER_PACE);
+        return new LogWorkload(seed, CLUSTER_PRODUCERS, Pace.UNLIMITED, CLUSTER_PACE, CLUSTER_PACE);
     }
 
     /** Like {@link #ofACluster}, but with slower producers, which leaves more CPU time for a restarting node. */
     public static LogWorkload paced(long seed) {
         Pace bursts = new Pace(32, Duration.ofMillis(400));
-        return new LogWorkload(seed, OF_A_CLUSTER, new Pace(1, Duration.ofMillis(50)), bursts, bursts);
+        return new LogWorkload(seed, CLUSTER_PRODUCERS, new Pace(1, Duration.ofMillis(50)), bursts, bursts);
     }
 
     /**
@@ -184,8 +184,8 @@ public final class LogWorkload implements Workload {
      * @param rebalancingGroups the number of additional groups whose members keep joining and leaving
      */
     public static LogWorkload light(long seed, int rebalancingGroups) {
-        LogWorkload workload = new LogWorkload(seed, OF_A_CLUSTER, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
-        workload.isKeptUpWith = true;
+        LogWorkload workload = new LogWorkload(seed, CLUSTER_PRODUCERS, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
+        workload.groupsMustKeepUp = true;
         workload.rebalancingGroups = rebalancingGroups;
         return workload;
     }
@@ -222,7 +222,7 @@ public final class LogWorkload implements Workload {
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(TOPIC)
                         .setPartitions(partitions.size())
-                        .setConfig(TopicConfig.newBuilder().setRetentionBytes(KEPT_BYTES))
+                        .setConfig(TopicConfig.newBuilder().setRetentionBytes(RETENTION_BYTES))
                         .build()));
     }
 
@@ -240,7 +240,7 @@ public final class LogWorkload implements Workload {
             idempotent = IdempotentLoadProducer.start(addresses, login, TOPIC, partition, seed, idempotentPace, ledger);
         }
         idempotent.setPaused(false);
-        if (isKeptUpWith && longLived == null) {
+        if (groupsMustKeepUp && longLived == null) {
             longLived = LongLivedConsumer.start(addresses, login, TOPIC, longLivedGroup);
         }
     }
@@ -252,9 +252,9 @@ public final class LogWorkload implements Workload {
     private void addRebalancingGroups(List<String> addresses, Login login, Findings findings) {
         for (int i = 0; i < rebalancingGroups; i++) {
             GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
-            List<String> inTurn = new ArrayList<>(addresses);
-            Collections.rotate(inTurn, i);
-            rebalancing.put(ledger, RebalancingGroup.start(inTurn, login, ledger, findings, new Random(seed + i)));
+            List<String> rotated = new ArrayList<>(addresses);
+            Collections.rotate(rotated, i);
+            rebalancing.put(ledger, RebalancingGroup.start(rotated, login, ledger, findings, new Random(seed + i)));
             if (i == 0) {
                 clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
             }
@@ -322,7 +322,7 @@ public final class LogWorkload implements Workload {
     public void checkAll(Connection connection, Findings findings) {
         check(connection, findings);
         awaitRetention(connection);
-        inParallel(describe(connection), log -> checks.get(log.getPartition()).checkKept(connection, log, findings));
+        inParallel(describe(connection), log -> checks.get(log.getPartition()).checkRetained(connection, log, findings));
     }
 
     private static List<PartitionDescription> describe(Connection connection) {
@@ -343,7 +343,7 @@ public final class LogWorkload implements Workload {
         List<PartitionDescription> now = describe(connection);
         do {
             before = now;
-            LockSupport.parkNanos(RETENTION_SETTLES.toNanos());
+            LockSupport.parkNanos(RETENTION_QUIET_TIME.toNanos());
             now = describe(connection);
         } while (!now.equals(before));
     }

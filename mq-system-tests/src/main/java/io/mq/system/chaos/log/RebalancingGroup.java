@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class RebalancingGroup implements Closeable {
 
-    private static final int VISITORS = 2;
+    private static final int TRANSIENT_MEMBERS = 2;
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** The simulated processing time between two commits. */
@@ -38,7 +38,7 @@ final class RebalancingGroup implements Closeable {
      * Members alternate between joining and leaving the group, and wait a random time up to this limit in between. Some
      * members therefore leave during a fault, while others stay until it is repaired.
      */
-    private static final int VISIT_MILLIS_MAX = 8000;
+    private static final int MEMBERSHIP_MILLIS_MAX = 8000;
 
     private final MqClient client;
     private final GroupLedger ledger;
@@ -58,11 +58,11 @@ final class RebalancingGroup implements Closeable {
             List<String> addresses, Login login, GroupLedger ledger, Findings findings, Random random) {
         RebalancingGroup group = new RebalancingGroup(
                 login.applyTo(MqClient.forAddresses(addresses)).build(), ledger, findings);
-        group.run(() -> group.visit(Long.MAX_VALUE));
-        for (int i = 0; i < VISITORS; i++) {
+        group.run(() -> group.consumeFor(Long.MAX_VALUE));
+        for (int i = 0; i < TRANSIENT_MEMBERS; i++) {
             group.run(() -> {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(VISIT_MILLIS_MAX)));
-                group.visit(TimeUnit.MILLISECONDS.toNanos(random.nextInt(VISIT_MILLIS_MAX)));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MEMBERSHIP_MILLIS_MAX)));
+                group.consumeFor(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MEMBERSHIP_MILLIS_MAX)));
             });
         }
         return group;
@@ -81,7 +81,7 @@ final class RebalancingGroup implements Closeable {
         thread.start();
     }
 
-    private void visit(long nanos) {
+    private void consumeFor(long nanos) {
         Member member = new Member();
         Consumer consumer;
         try {

@@ -54,7 +54,7 @@ final class SerialProducer implements Probe {
                         .putHeaders("sequence", Long.toString(next))
                         .build());
         ledger.acknowledged(response.getOffset(), next);
-        gaps.moved(System.nanoTime());
+        gaps.recordProgress(System.nanoTime());
         next++;
     }
 

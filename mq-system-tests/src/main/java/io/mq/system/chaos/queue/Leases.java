@@ -12,7 +12,7 @@ import java.util.List;
 interface Leases extends AutoCloseable {
 
     /** How many messages a worker asks for. */
-    int HELD_MAX = 16;
+    int PREFETCH = 16;
 
     /** How long a worker waits for messages. The wait is shorter than every call deadline. */
     int WAIT_MILLIS = 500;

@@ -47,9 +47,9 @@ final class MessageHistory {
          * How often the settlement was sent, minus how often the server refused it. If this is positive, the settlement
          * may have taken effect.
          */
-        private int unrefused;
+        private int sendsNotRefused;
 
-        private boolean mayBeTakenBack;
+        private boolean mayBeRevoked;
 
         Delivery(String token, int attempt, long askedAt, long seenAt) {
             this.token = token;
@@ -61,7 +61,7 @@ final class MessageHistory {
         void sent(Action asked, long now) {
             action = asked;
             sentAt = Math.min(sentAt, now);
-            unrefused++;
+            sendsNotRefused++;
         }
 
         void answered(long now) {
@@ -69,15 +69,15 @@ final class MessageHistory {
         }
 
         void refused() {
-            unrefused--;
+            sendsNotRefused--;
         }
 
-        void allowTakingBack() {
-            mayBeTakenBack = true;
+        void allowRevocation() {
+            mayBeRevoked = true;
         }
 
         private boolean mayHave(Action asked) {
-            return action == asked && unrefused > 0;
+            return action == asked && sendsNotRefused > 0;
         }
 
         private boolean mayHaveEnded() {
@@ -94,17 +94,17 @@ final class MessageHistory {
          * not have counted as an attempt, for example because the worker released the message.
          */
         private boolean mayPrecede(Delivery last) {
-            boolean mayBeFree = mayBeTakenBack || mayHave(Action.RELEASE);
+            boolean mayBeUncounted = mayBeRevoked || mayHave(Action.RELEASE);
             return !hasEnded()
                     && !token.equals(last.token)
                     && askedAt < last.answeredAt
-                    && (attempt < last.attempt || (attempt == last.attempt && mayBeFree));
+                    && (attempt < last.attempt || (attempt == last.attempt && mayBeUncounted));
         }
 
         @Override
         public String toString() {
             String outcome =
-                    unrefused == 0 ? "refused" : answeredAt == NEVER ? "unanswered" : "answered at " + answeredAt;
+                    sendsNotRefused == 0 ? "refused" : answeredAt == NEVER ? "unanswered" : "answered at " + answeredAt;
             return "attempt %d (%s) requested at %d, seen at %d, %s"
                     .formatted(
                             attempt,

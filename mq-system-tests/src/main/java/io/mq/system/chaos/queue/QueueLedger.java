@@ -28,12 +28,12 @@ import java.util.Set;
 final class QueueLedger {
 
     private final long seed;
-    private final Map<Place, MessageHistory> jobs = new HashMap<>();
+    private final Map<Place, MessageHistory> histories = new HashMap<>();
 
     /**
      * The partition and offset that the server returned for each published message. A scheduled message has offset -1.
      */
-    private final Map<TestMessage, Place> promised = new HashMap<>();
+    private final Map<TestMessage, Place> acknowledgedPositions = new HashMap<>();
 
     /** The topic's messages, in offset order within each partition. */
     private final Map<Place, Stored> stored = new LinkedHashMap<>();
@@ -74,9 +74,9 @@ final class QueueLedger {
         counts.merge(count, 1L, Long::sum);
     }
 
-    synchronized void published(TestMessage message, PublishResponse answer) {
-        promised.put(message, new Place(answer.getPartition(), answer.getOffset()));
-        if (answer.getOffset() < 0) {
+    synchronized void published(TestMessage message, PublishResponse response) {
+        acknowledgedPositions.put(message, new Place(response.getPartition(), response.getOffset()));
+        if (response.getOffset() < 0) {
             count(Count.SCHEDULED);
         }
     }
@@ -89,14 +89,14 @@ final class QueueLedger {
     synchronized MessageHistory.Delivery delivered(Message message, long askedAt) {
         MessageHistory.Delivery delivery =
                 new MessageHistory.Delivery(message.getToken(), message.getDeliveryAttempt(), askedAt, now());
-        see(Place.of(message), message).add(delivery);
+        observe(Place.of(message), message).add(delivery);
         count(Count.DELIVERED);
         return delivery;
     }
 
     /** Records that the server may end this lease without counting an attempt. */
-    synchronized void mayBeTakenBack(MessageHistory.Delivery delivery) {
-        delivery.allowTakingBack();
+    synchronized void allowRevocation(MessageHistory.Delivery delivery) {
+        delivery.allowRevocation();
     }
 
     /** Records a settlement. Call this before each attempt to send it. */
@@ -125,7 +125,7 @@ final class QueueLedger {
 
     /** Records a message that was read from the topic. Each partition must be recorded in offset order. */
     synchronized void stored(Message message) {
-        var unused = see(Place.of(message), message);
+        var unused = observe(Place.of(message), message);
         stored.put(Place.of(message), new Stored(TestMessage.claimedBy(message.getPayload(), seed), message.getKey()));
     }
 
@@ -133,21 +133,21 @@ final class QueueLedger {
         Place origin = new Place(
                 Integer.parseInt(deadLetter.getHeadersOrThrow("mq.dead.partition")),
                 Long.parseLong(deadLetter.getHeadersOrThrow("mq.dead.offset")));
-        MessageHistory.DeadLetter said = new MessageHistory.DeadLetter(
+        MessageHistory.DeadLetter details = new MessageHistory.DeadLetter(
                 deadLetter.getHeadersOrThrow("mq.dead.cause"),
                 Integer.parseInt(deadLetter.getHeadersOrThrow("mq.dead.attempts")));
-        if (see(origin, deadLetter).add(deadLetter.getOffset(), said)) {
+        if (observe(origin, deadLetter).add(deadLetter.getOffset(), details)) {
             count(Count.DEAD);
         }
     }
 
-    private MessageHistory see(Place place, Message message) {
+    private MessageHistory observe(Place place, Message message) {
         TestMessage content = TestMessage.claimedBy(message.getPayload(), seed);
         if (!content.is(message.getPayload())
                 || !contents.computeIfAbsent(place, first -> content).equals(content)) {
             damaged.add(place);
         }
-        return jobs.computeIfAbsent(place, first -> new MessageHistory());
+        return histories.computeIfAbsent(place, first -> new MessageHistory());
     }
 
     /**
@@ -163,17 +163,17 @@ final class QueueLedger {
         if (isDrained) {
             auditKeys(findings);
         }
-        jobs.forEach((place, job) -> {
+        histories.forEach((place, history) -> {
             if ((damaged.contains(place) || !stored.containsKey(place)) && isNew("damaged", place)) {
                 findings.lost(1, place + " is damaged, missing or changed");
             }
-            if (isDrained && (job.lacksDeadLetter() || !job.mayBeFinished()) && isNew("lost", place)) {
-                findings.lost(1, "%s is neither acked nor among the dead letters: %s".formatted(place, job));
+            if (isDrained && (history.lacksDeadLetter() || !history.mayBeFinished()) && isNew("lost", place)) {
+                findings.lost(1, "%s is neither acked nor among the dead letters: %s".formatted(place, history));
             }
-            if (job.isRedelivered()) {
+            if (history.isRedelivered()) {
                 reportOnce(Count.REDELIVERED, place, findings);
             }
-            if (job.isWronglyDead()) {
+            if (history.isWronglyDead()) {
                 reportOnce(Count.WRONGLY_DEAD, place, findings);
             }
         });
@@ -187,7 +187,7 @@ final class QueueLedger {
                 findings.reordered("%s duplicates the message at %s, which was sent only once".formatted(place, twin));
             }
         });
-        promised.forEach((message, place) -> {
+        acknowledgedPositions.forEach((message, place) -> {
             boolean isKept =
                     place.offset < 0 ? !isDrained || places.containsKey(message) : place.equals(places.get(message));
             if (!isKept && isNew("missing", message)) {
@@ -200,9 +200,9 @@ final class QueueLedger {
         Map<ByteString, Place> latest = new HashMap<>();
         stored.forEach((place, message) -> {
             Place before = message.key.isEmpty() ? null : latest.put(message.key, place);
-            if (before != null && jobs.get(place).overtakes(jobs.get(before)) && isNew("overtakes", place)) {
+            if (before != null && histories.get(place).overtakes(histories.get(before)) && isNew("overtakes", place)) {
                 findings.reordered("%s (%s) was delivered before %s, which has the same key, was finished (%s)"
-                        .formatted(place, jobs.get(place), before, jobs.get(before)));
+                        .formatted(place, histories.get(place), before, histories.get(before)));
             }
         });
     }
@@ -210,7 +210,7 @@ final class QueueLedger {
     private void reportOnce(Count kind, Place place, Findings findings) {
         if (isNew(kind.name(), place)) {
             count(kind);
-            findings.show(kind.name(), place + ": " + jobs.get(place));
+            findings.show(kind.name(), place + ": " + histories.get(place));
         }
     }
 
@@ -219,12 +219,12 @@ final class QueueLedger {
     }
 
     synchronized long acknowledged() {
-        return promised.size();
+        return acknowledgedPositions.size();
     }
 
     /** Returns the highest acknowledged offset plus one. */
     synchronized long end(int partition) {
-        return promised.values().stream()
+        return acknowledgedPositions.values().stream()
                 .filter(place -> place.partition == partition)
                 .mapToLong(place -> place.offset + 1)
                 .max()

@@ -88,7 +88,7 @@ final class QueueLoadProducer implements Probe {
                             .blocking()
                             .publish(request.setTopic(Workload.TOPIC).build()));
         }
-        gaps.moved(System.nanoTime());
+        gaps.recordProgress(System.nanoTime());
     }
 
     private boolean percent(int odds) {

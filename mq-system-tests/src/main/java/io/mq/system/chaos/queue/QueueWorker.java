@@ -39,7 +39,7 @@ final class QueueWorker implements Probe {
     /**
      * On average, a worker crashes in one of this many batches. It hangs, leaves and renews its leases equally often.
      */
-    private static final int MISHAP_ODDS = 40;
+    private static final int FAULT_ODDS = 40;
 
     /**
      * The longest simulated processing time. Workers must hold messages for a while, or the checks could not catch a
@@ -125,7 +125,7 @@ final class QueueWorker implements Probe {
             // Tell the ledger that the messages just started may be redelivered with the same attempt number. Each
             // shares a lease with an earlier message of its key, and that lease may have expired. The server counts an
             // expiry as an attempt only for the first message of the lease.
-            allowTakingBack();
+            allowRevocation();
         }
     }
 
@@ -156,13 +156,13 @@ final class QueueWorker implements Probe {
     }
 
     private boolean survives(Connection connection, Leases leases) {
-        switch (random.nextInt(MISHAP_ODDS)) {
+        switch (random.nextInt(FAULT_ODDS)) {
             case 0 -> {
                 ledger.count(Count.CRASHES);
                 return false;
             }
             case 1 -> {
-                allowTakingBack();
+                allowRevocation();
                 leases.leave();
                 return false;
             }
@@ -177,8 +177,8 @@ final class QueueWorker implements Probe {
         return true;
     }
 
-    private void allowTakingBack() {
-        tasks.forEach(task -> ledger.mayBeTakenBack(task.delivery));
+    private void allowRevocation() {
+        tasks.forEach(task -> ledger.allowRevocation(task.delivery));
     }
 
     /** Sends the pending settlements. Returns the keys of all messages that the server did not confirm as done. */
@@ -198,7 +198,7 @@ final class QueueWorker implements Probe {
                 tasks.remove(task);
             }
             if (result.getState() == DeliveryState.DONE) {
-                gaps.moved(System.nanoTime());
+                gaps.recordProgress(System.nanoTime());
             } else {
                 failedKeys.add(task.message.getKey());
             }

@@ -43,7 +43,7 @@ public final class QueueWorkload implements Workload {
     private static final int ACKS_BEFORE_A_KILL = 50;
 
     /** A group without an ack for this long counts as stuck. This is several times the longest lease. */
-    private static final Duration STANDSTILL = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -128,13 +128,13 @@ public final class QueueWorkload implements Workload {
 
     @Override
     public void awaitWork(Findings findings) {
-        long before = acks.moves();
-        long end = System.nanoTime() + STANDSTILL.toNanos();
-        while (acks.moves() < before + ACKS_BEFORE_A_KILL) {
+        long before = acks.progressCount();
+        long end = System.nanoTime() + STALL_TIMEOUT.toNanos();
+        while (acks.progressCount() < before + ACKS_BEFORE_A_KILL) {
             if (System.nanoTime() > end) {
                 findings.lost(
                         1,
-                        "too few acks were confirmed within %s; failed calls: %s".formatted(STANDSTILL, failedCalls));
+                        "too few acks were confirmed within %s; failed calls: %s".formatted(STALL_TIMEOUT, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
@@ -186,14 +186,14 @@ public final class QueueWorkload implements Workload {
     @Override
     public void end(Connection connection, Findings findings, PrintStream progress) {
         create(connection);
-        long end = System.nanoTime() + STANDSTILL.toNanos();
+        long end = System.nanoTime() + STALL_TIMEOUT.toNanos();
         try (Leases leases = watcher.open(connection)) {
             boolean isBusy;
             do {
-                long before = acks.moves();
+                long before = acks.progressCount();
                 RETRY.call(() -> watcher.workOnBatch(connection, leases));
-                isBusy = acks.moves() > before;
-                end = isBusy ? System.nanoTime() + STANDSTILL.toNanos() : end;
+                isBusy = acks.progressCount() > before;
+                end = isBusy ? System.nanoTime() + STALL_TIMEOUT.toNanos() : end;
             } while (isBusy
                     ? ledger.report().get(Count.ACKED) <= sent()
                     : System.nanoTime() < end && hasWork(connection));

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class StreamLeases implements Leases, ClientResponseObserver<ConsumeRequest, ConsumeResponse> {
 
     /** How long to wait for a response. This is longer than any outage that an injected fault causes. */
-    private static final int ANSWER_MILLIS_MAX = 20_000;
+    private static final int RESPONSE_TIMEOUT_MILLIS = 20_000;
 
     private final long openedAt;
     private final BlockingQueue<List<Message>> leased = new LinkedBlockingQueue<>();
@@ -49,7 +49,7 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
                 .setConsumerGroup(QueueWorkload.GROUP)
                 .setConsumerId(consumer)
                 .setAckMode(AckMode.QUEUE)
-                .setPrefetch(HELD_MAX)
+                .setPrefetch(PREFETCH)
                 .setKeyRuns(hasKeyRuns);
         connection
                 .async()
@@ -72,7 +72,7 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
         call.onNext(ConsumeRequest.newBuilder()
                 .setSettle(Settlements.newBuilder().addAllSettlements(settlements))
                 .build());
-        return poll(settled, ANSWER_MILLIS_MAX).orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
+        return poll(settled, RESPONSE_TIMEOUT_MILLIS).orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
     }
 
     private <T> Optional<List<T>> poll(BlockingQueue<List<T>> queue, int millis) {

@@ -19,7 +19,7 @@ record UnaryLeases(Connection connection, QueueLedger ledger, String consumer, i
                 .setTopic(Workload.TOPIC)
                 .setConsumerGroup(QueueWorkload.GROUP)
                 .setConsumerId(consumer)
-                .setMessagesMax(HELD_MAX)
+                .setMessagesMax(PREFETCH)
                 .setWait(Calls.millis(WAIT_MILLIS))
                 .setLease(Calls.millis(leaseMillis))
                 .build();

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Runs each client on its own thread. When a connection breaks, its client fails over to the next address. */
 public final class FailoverClients implements Closeable {
 
-    private static final Duration BETWEEN = Duration.ofMillis(50);
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
 
     private final Login login;
     private final List<RunningClient> running = new ArrayList<>();
@@ -69,7 +69,7 @@ public final class FailoverClients implements Closeable {
             for (int i = 0; connect(addresses.get(i % addresses.size())); i++) {
                 client.use(connection);
                 connection.close();
-                LockSupport.parkNanos(BETWEEN.toNanos());
+                LockSupport.parkNanos(RECONNECT_DELAY.toNanos());
             }
         }
 

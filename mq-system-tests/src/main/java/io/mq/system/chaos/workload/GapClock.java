@@ -10,7 +10,7 @@ public final class GapClock {
 
     private long lastNanos = System.nanoTime();
     private long longestNanos;
-    private long moves;
+    private long progressCount;
 
     /**
      * Begins a new measurement. The first gap is measured from the client's most recent acknowledgement or delivery,
@@ -18,18 +18,18 @@ public final class GapClock {
      */
     public synchronized void begin() {
         longestNanos = 0;
-        moves = 0;
+        progressCount = 0;
     }
 
-    public synchronized void moved(long nowNanos) {
+    public synchronized void recordProgress(long nowNanos) {
         longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
         lastNanos = nowNanos;
-        moves++;
+        progressCount++;
     }
 
     /** Returns the number of acknowledgements or deliveries since {@link #begin}. */
-    public synchronized long moves() {
-        return moves;
+    public synchronized long progressCount() {
+        return progressCount;
     }
 
     /**

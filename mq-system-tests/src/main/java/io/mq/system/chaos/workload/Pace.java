@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 public record Pace(int burst, Duration rest) {
 
     /** No rate limit. */
-    public static final Pace UNBOUND = new Pace(1, Duration.ZERO);
+    public static final Pace UNLIMITED = new Pace(1, Duration.ZERO);
 
     /** Pauses if this message starts a new burst. */
     public void await(long sequence) {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public record UnavailableRetry(Duration limit) {
 
-    private static final Duration BETWEEN = Duration.ofMillis(300);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     public <T> T call(Supplier<T> call) {
         long end = System.nanoTime() + limit.toNanos();
@@ -24,7 +24,7 @@ public record UnavailableRetry(Duration limit) {
                 if (e.getStatus().getCode() != Code.UNAVAILABLE || System.nanoTime() > end) {
                     throw e;
                 }
-                LockSupport.parkNanos(BETWEEN.toNanos());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }

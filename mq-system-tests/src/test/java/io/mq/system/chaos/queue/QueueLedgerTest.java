@@ -202,7 +202,7 @@ class QueueLedgerTest {
     void releasedOrRevokedLeaseMayRepeatItsAttemptNumber() {
         store(1);
         ledger.settling(deliver(0, 1), Action.RELEASE);
-        ledger.mayBeTakenBack(deliver(0, 1));
+        ledger.allowRevocation(deliver(0, 1));
         settle(deliver(0, 1), Action.ACK);
 
         assertThat(found()).isEmpty();

@@ -6,7 +6,7 @@ import io.mq.proto.QueueFigures;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class QueueAccountTest {
+class QueueStatisticsCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -20,7 +20,7 @@ class QueueAccountTest {
     })
     void groupStatisticsMustMatchPublishesAndAcks(
             String name, long done, long ready, long dead, long removed, boolean isBreach) {
-        QueueAccount account = new QueueAccount("g", () -> 10);
+        QueueStatisticsCheck account = new QueueStatisticsCheck("g", () -> 10);
         account.sendingAcks(5);
         account.confirmedAcks(3);
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Checks a queue group's statistics against the published messages and the workers' acks. Thread-safe. */
-final class QueueAccount implements Promise {
+final class QueueStatisticsCheck implements Promise {
 
     private final String group;
     private final LongSupplier published;
@@ -19,7 +19,7 @@ final class QueueAccount implements Promise {
      * Creates the check for a group that reads one topic. {@code published} supplies the number of messages that were
      * successfully published to that topic.
      */
-    QueueAccount(String group, LongSupplier published) {
+    QueueStatisticsCheck(String group, LongSupplier published) {
         this.group = group;
         this.published = published;
     }

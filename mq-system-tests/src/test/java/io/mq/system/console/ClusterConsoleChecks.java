@@ -10,9 +10,9 @@ import java.io.IOException;
 /**
  * The console tests that need a cluster. {@code ClusterIT} calls them on its cluster, which saves starting another one.
  */
-public final class ClusterWalk {
+public final class ClusterConsoleChecks {
 
-    private ClusterWalk() {}
+    private ClusterConsoleChecks() {}
 
     /**
      * Opens the console of a node, and uses it to drain and resume that same node. The cluster must have three nodes

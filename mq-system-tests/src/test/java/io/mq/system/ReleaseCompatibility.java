@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Compares the current behavior with the recordings of released versions. */
-final class KeptPromises {
+final class ReleaseCompatibility {
 
-    private KeptPromises() {}
+    private ReleaseCompatibility() {}
 
     static Path recordOf(String release) {
         return Path.of("released", release);
