@@ -6,7 +6,6 @@ import io.mq.web.representation.AccessText;
 import io.mq.web.representation.ClusterTable;
 import io.mq.web.request.BasePaths;
 import io.mq.web.resource.AccessResource;
-import io.mq.web.resource.CaughtUpFilter;
 import io.mq.web.resource.ClusterResource;
 import io.mq.web.resource.DeadLettersResource;
 import io.mq.web.resource.FetchResource;
@@ -50,7 +49,6 @@ public class ApiApplication extends Application {
                 AccessResource.class,
                 AccessText.class,
                 ForwardedResource.class,
-                ForwardingFilter.class,
-                CaughtUpFilter.class);
+                ForwardingFilter.class);
     }
 }

@@ -25,6 +25,7 @@ import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.SendBufferProbe;
+import io.mq.web.resource.ReadBarrier;
 import io.mq.web.resource.Responder;
 import io.mq.web.transport.ExchangeFilter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -45,6 +46,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -80,6 +82,7 @@ public final class WebFixture implements AutoCloseable {
     private final ExecutorService workers = DeferredCompletion.workers(WORKERS, 4);
     private final HttpServer server = new HttpServer();
     private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
+    private volatile CompletableFuture<Void> quorum = CompletableFuture.completedFuture(null);
 
     public WebFixture(Path directory, Leadership leadership) throws IOException {
         this(directory, leadership, "off");
@@ -131,6 +134,8 @@ public final class WebFixture implements AutoCloseable {
                 bind(NodeTls.NONE).to(NodeTls.class);
                 bind(metrics).to(PrometheusRegistry.class);
                 bind(LongTimeoutForwarderBean.class).to(HttpForwarderBean.class).in(Singleton.class);
+                bind(WebFixture.this).to(WebFixture.class);
+                bind(ControlledReadBarrier.class).to(ReadBarrier.class);
                 bindFactory(ResponderOfRequest.class).to(Responder.class).in(RequestScoped.class);
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
             }
@@ -172,6 +177,17 @@ public final class WebFixture implements AutoCloseable {
         @Override
         public Duration connectTimeout() {
             return Duration.ofSeconds(30);
+        }
+    }
+
+    static final class ControlledReadBarrier extends ReadBarrier {
+
+        @Inject
+        private WebFixture fixture;
+
+        @Override
+        protected CompletableFuture<Void> caughtUp() {
+            return fixture.quorum;
         }
     }
 
@@ -230,6 +246,12 @@ public final class WebFixture implements AutoCloseable {
                 false,
                 Optional.of(new NodeAddresses("n1", "", "127.0.0.1:" + address().getPort())));
         return new WebFixture(directory, leadership);
+    }
+
+    /** Makes consistent reads wait for the returned future. */
+    CompletableFuture<Void> loseQuorum() {
+        quorum = new CompletableFuture<>();
+        return quorum;
     }
 
     public LeaderWait leaderWait() {

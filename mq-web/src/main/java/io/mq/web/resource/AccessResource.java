@@ -54,6 +54,9 @@ public class AccessResource {
     @Inject
     private Responder responder;
 
+    @Inject
+    private ReadBarrier barrier;
+
     @GET
     @Path("me")
     public Me me(@QueryParam("topic") String topic, @QueryParam("group") String group) {
@@ -61,11 +64,10 @@ public class AccessResource {
     }
 
     @GET
-    @CaughtUp
     @Path("users")
-    public UserList users() {
-        return new UserList(
-                session.access().users().stream().map(UserDetails::of).toList());
+    public CompletionStage<UserList> users() {
+        return barrier.read(() -> new UserList(
+                session.access().users().stream().map(UserDetails::of).toList()));
     }
 
     @POST
@@ -93,11 +95,10 @@ public class AccessResource {
     }
 
     @GET
-    @CaughtUp
     @Path("rules")
-    public RuleList rules() {
-        return new RuleList(
-                session.access().rules().stream().map(RuleDetails::of).toList());
+    public CompletionStage<RuleList> rules() {
+        return barrier.read(() -> new RuleList(
+                session.access().rules().stream().map(RuleDetails::of).toList()));
     }
 
     @POST
@@ -116,11 +117,10 @@ public class AccessResource {
     }
 
     @GET
-    @CaughtUp
     @Path("quotas")
-    public QuotaList quotas() {
-        return new QuotaList(
-                session.access().quotas().stream().map(QuotaJson::of).toList());
+    public CompletionStage<QuotaList> quotas() {
+        return barrier.read(() -> new QuotaList(
+                session.access().quotas().stream().map(QuotaJson::of).toList()));
     }
 
     @PUT
@@ -137,11 +137,10 @@ public class AccessResource {
     }
 
     @GET
-    @CaughtUp
     @Path("tokens")
-    public TokenList tokens() {
-        return new TokenList(
-                session.access().tokens().stream().map(TokenDetails::of).toList());
+    public CompletionStage<TokenList> tokens() {
+        return barrier.read(() -> new TokenList(
+                session.access().tokens().stream().map(TokenDetails::of).toList()));
     }
 
     @POST
@@ -166,13 +165,13 @@ public class AccessResource {
 
     /** Returns the rule that allows or denies an operation to a user. */
     @GET
-    @CaughtUp
     @Path("why")
-    public Explanation explain(
+    public CompletionStage<Explanation> explain(
             @QueryParam("user") String user,
             @QueryParam("operation") @Required String operation,
             @QueryParam("resource") @Required String resource) {
-        return Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource));
+        return barrier.read(
+                () -> Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource)));
     }
 
     /** Returns events from this node's audit log. Each node has its own log. */

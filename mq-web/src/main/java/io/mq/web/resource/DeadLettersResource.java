@@ -34,15 +34,17 @@ public class DeadLettersResource {
     @Inject
     private Responder responder;
 
+    @Inject
+    private ReadBarrier barrier;
+
     @GET
-    @CaughtUp
     public CompletionStage<DeadLetterQueueList> list(
             @QueryParam("topic") @DefaultValue("") String topic,
             @QueryParam("group") @DefaultValue("") String group,
             @QueryParam("pageToken") @DefaultValue("") String pageToken,
             @QueryParam("pageSize") @DefaultValue("0") Integer pageSize) {
         Page.Request request = new Page.Request("", pageToken, pageSize);
-        return responder.of(session.watch().sample(), sample -> {
+        return responder.of(barrier.readAsync(() -> session.watch().sample()), sample -> {
             List<DeadLetterQueue> queues = sample.groups().stream()
                     .filter(each -> group.isEmpty() || each.name().equals(group))
                     .flatMap(each -> each.queues().stream().map(queue -> DeadLetterQueue.of(each.name(), queue)))

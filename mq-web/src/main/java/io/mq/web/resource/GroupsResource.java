@@ -61,8 +61,10 @@ public class GroupsResource {
     @Inject
     private Responder responder;
 
+    @Inject
+    private ReadBarrier barrier;
+
     @GET
-    @CaughtUp
     public CompletionStage<GroupList> list(
             @BeanParam ListParameters parameters,
             @QueryParam("topic") @DefaultValue("") String topic,
@@ -72,7 +74,7 @@ public class GroupsResource {
             @QueryParam("minDead") @DefaultValue("0") @Within(min = 0) Long minDead) {
         Optional<GroupSample.State> wantedState = EnumNames.find("state", state, GroupSample.State.values());
         Optional<GroupRecord.Kind> kind = EnumNames.find("ackMode", ackMode, GroupRecord.Kind.values());
-        return responder.of(session.watch().sample(), sample -> {
+        return responder.of(barrier.readAsync(() -> session.watch().sample()), sample -> {
             List<GroupSample> groups = (topic.isEmpty() ? sample.groups() : sample.groupsOf(topic))
                     .stream()
                             .filter(group -> parameters.matches(group.name()))
@@ -86,11 +88,13 @@ public class GroupsResource {
     }
 
     @GET
-    @CaughtUp
     @Path("{group}")
     public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
-        GroupDescription description = session.describeGroup(group);
-        return responder.of(session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+        return barrier.readAsync(() -> {
+            GroupDescription description = session.describeGroup(group);
+            return responder.of(
+                    session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+        });
     }
 
     @PATCH
@@ -116,10 +120,10 @@ public class GroupsResource {
     }
 
     @GET
-    @CaughtUp
     @Path("{group}/offsets")
-    public GroupOffsets offsets(@PathParam("group") String group, @QueryParam("topic") @Required String topic) {
-        return GroupOffsets.of(session.offsets(group, topic));
+    public CompletionStage<GroupOffsets> offsets(
+            @PathParam("group") String group, @QueryParam("topic") @Required String topic) {
+        return barrier.read(() -> GroupOffsets.of(session.offsets(group, topic)));
     }
 
     @PUT

@@ -64,6 +64,9 @@ public class TopicsResource {
     @Inject
     private Responder responder;
 
+    @Inject
+    private ReadBarrier barrier;
+
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> create(
@@ -81,10 +84,9 @@ public class TopicsResource {
     }
 
     @GET
-    @CaughtUp
     public CompletionStage<TopicList> list(@BeanParam ListParameters parameters) {
         return responder
-                .after(session.watch().sample())
+                .after(barrier.readAsync(() -> session.watch().sample()))
                 .thenCompose(sample -> LISTINGS.submit(
                         () -> page(parameters, sample), responder.exchange().executor()));
     }
@@ -100,13 +102,14 @@ public class TopicsResource {
     }
 
     @GET
-    @CaughtUp
     @Path("{topic}")
     public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
-        TopicDescription description = session.describeTopic(topic);
-        return responder.of(
-                session.watch().sample(),
-                sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
+        return barrier.readAsync(() -> {
+            TopicDescription description = session.describeTopic(topic);
+            return responder.of(
+                    session.watch().sample(),
+                    sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
+        });
     }
 
     @PATCH

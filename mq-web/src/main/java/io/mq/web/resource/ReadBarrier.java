@@ -1,0 +1,50 @@
+package io.mq.web.resource;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.error.BrokerException;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a request from reading stale state in a cluster. The read waits until this node has applied every change that
+ * was acknowledged before the request arrived. A waiting request holds no thread, so a node that has lost its quorum
+ * still answers health checks.
+ */
+@Dependent
+public class ReadBarrier {
+
+    /** Long enough for an election. */
+    private static final long TIMEOUT_SECONDS = 5;
+
+    @Inject
+    private Broker broker;
+
+    @Inject
+    private Responder responder;
+
+    /** Runs the read on an HTTP worker thread once this node is up to date. */
+    <T> CompletionStage<T> read(Supplier<T> read) {
+        return readAsync(() -> CompletableFuture.completedFuture(read.get()));
+    }
+
+    /** Like {@link #read}, for a read that is itself asynchronous. */
+    <T> CompletionStage<T> readAsync(Supplier<CompletionStage<T>> read) {
+        CompletableFuture<Boolean> outcome =
+                caughtUp().thenApply(done -> true).completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return responder.after(outcome).thenCompose(isCaughtUp -> {
+            if (!isCaughtUp) {
+                throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
+            }
+            return read.get();
+        });
+    }
+
+    /** Tests override this method to simulate a lost quorum. */
+    protected CompletableFuture<Void> caughtUp() {
+        return broker.caughtUp();
+    }
+}
