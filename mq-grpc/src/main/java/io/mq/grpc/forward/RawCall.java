@@ -121,6 +121,11 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     }
 
     @Override
+    public void setOnReadyThreshold(int bytes) {
+        raw.setOnReadyThreshold(bytes);
+    }
+
+    @Override
     public boolean isCancelled() {
         return raw.isCancelled();
     }
