@@ -51,7 +51,7 @@ public final class MqException extends RuntimeException {
             Optional<Duration> retryAfter,
             Map<String, String> metadata,
             Throwable cause) {
-        super(reason.isEmpty() ? code + ": " + message : code + " " + reason + ": " + message, cause);
+        super(prefix(code, reason) + message, cause);
         this.code = code;
         this.reason = reason;
         this.retryable = retryable;
@@ -104,11 +104,15 @@ public final class MqException extends RuntimeException {
                 : new MqException(
                         code,
                         reason,
-                        getMessage() + " (whether it was stored is unknown)",
+                        getMessage().substring(prefix(code, reason).length()) + " (the request may have taken effect)",
                         retryable,
                         true,
                         retryAfter,
                         metadata,
                         this);
+    }
+
+    private static String prefix(Status.Code code, String reason) {
+        return reason.isEmpty() ? code + ": " : code + " " + reason + ": ";
     }
 }

@@ -8,6 +8,8 @@ import io.mq.client.internal.producer.ShardPipelines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -182,6 +184,31 @@ class RouteTest {
         for (int partition = 0; partition < 3; partition++) {
             assertThat(broker.log("spread", partition).payloads()).containsExactly("m0", "m1");
         }
+    }
+
+    @Test
+    void callbacksOfDifferentShardsRunOneAtATime() {
+        broker.createTopic("spread", 2);
+        broker.partitionShards = List.of(0, 1);
+        firstLeaderService.setShardLeaders(List.of("", second.address()));
+        AtomicInteger started = new AtomicInteger();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try (Producer producer = client.producer("spread")) {
+            sendToEach(producer, 2, 0);
+            for (int partition = 0; partition < 2; partition++) {
+                producer.send(Message.of("m").toPartition(partition), (published, failure) -> {
+                    started.incrementAndGet();
+                    release.join();
+                });
+            }
+            try {
+                await().during(Duration.ofMillis(300)).until(() -> started.get() == 1);
+            } finally {
+                release.complete(null);
+            }
+            producer.flush();
+        }
+        assertThat(started).hasValue(2);
     }
 
     /** One server leads two shards, so the streams of both shards share one connection. */

@@ -89,7 +89,7 @@ public final class Committer {
         send(commit);
         ClientLoop.Timer timeout = connection.loop().after(connection.deadline(), () -> {
             if (commits.remove(commit)) {
-                fail(commit, Errors.outcomeUnknown(connection.deadline()));
+                fail(commit, Errors.commitUnconfirmed(connection.deadline()));
                 onCommitCompleted.run();
             }
         });

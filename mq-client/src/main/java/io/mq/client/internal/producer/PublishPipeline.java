@@ -74,6 +74,7 @@ final class PublishPipeline implements PublishSession.Owner {
             Connection connection,
             BufferBudget budget,
             BuilderPool builders,
+            DeliveryReports reports,
             Owner owner) {
         this.owner = owner;
         this.config = config;
@@ -85,7 +86,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 ? ProducerEpochTracker.forExplicitId()
                 : ProducerEpochTracker.forRandomId();
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
-        this.reports = new DeliveryReports(budget, connection.callbacks());
+        this.reports = reports;
         this.retry = connection.backoff();
     }
 
@@ -344,10 +345,5 @@ final class PublishPipeline implements PublishSession.Owner {
         budget.close();
         expiry.cancel();
         session.close(why, frames.isEmpty());
-    }
-
-    /** Returns whether the calling thread is running one of this pipeline's send callbacks. Thread-safe. */
-    boolean isInCallback() {
-        return reports.isCurrent();
     }
 }

@@ -30,6 +30,9 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     private final BuilderPool builders;
     private final PublishPipeline first;
 
+    /** Shared by all pipelines, so that the producer's callbacks run one at a time. */
+    private final DeliveryReports reports;
+
     /** The pipelines by shard number. */
     private final Map<Integer, PublishPipeline> pipelines = new TreeMap<>();
 
@@ -38,7 +41,8 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
     @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
-    private record Layout(PartitionSender[] senders, PublishPipeline[] pipelineByPartition, List<PublishPipeline> pipelines) {}
+    private record Layout(
+            PartitionSender[] senders, PublishPipeline[] pipelineByPartition, List<PublishPipeline> pipelines) {}
 
     public ShardPipelines(
             ProducerConfig config, long producerId, Connection connection, BufferBudget budget, BuilderPool builders) {
@@ -47,12 +51,14 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         this.connection = connection;
         this.budget = budget;
         this.builders = builders;
+        this.reports = new DeliveryReports(budget, connection.callbacks());
         this.first = pipeline(0, connection);
         pipelines.put(0, first);
     }
 
     private PublishPipeline pipeline(int shard, Connection target) {
-        return new PublishPipeline(config, producerIdForShard(producerId, shard), shard, target, budget, builders, this);
+        return new PublishPipeline(
+                config, producerIdForShard(producerId, shard), shard, target, budget, builders, reports, this);
     }
 
     /**
@@ -129,7 +135,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** Returns whether the calling thread is running one of the producer's callbacks. */
     public boolean isInCallback() {
-        return layout.pipelines.stream().anyMatch(PublishPipeline::isInCallback);
+        return reports.isCurrent();
     }
 
     public boolean isOnLoop() {

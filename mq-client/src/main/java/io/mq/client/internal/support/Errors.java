@@ -121,7 +121,8 @@ public final class Errors {
         };
     }
 
-    private static MqException clientError(Code code, String reason, String message, boolean retryable, boolean unknown) {
+    private static MqException clientError(
+            Code code, String reason, String message, boolean retryable, boolean unknown) {
         return new MqException(code, reason, message, retryable, unknown, Optional.empty(), Map.of(), null);
     }
 
@@ -167,6 +168,16 @@ public final class Errors {
                 Code.DEADLINE_EXCEEDED,
                 MqException.OUTCOME_UNKNOWN,
                 "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
+                        .formatted(timeout),
+                true,
+                true);
+    }
+
+    public static MqException commitUnconfirmed(Duration timeout) {
+        return clientError(
+                Code.DEADLINE_EXCEEDED,
+                MqException.OUTCOME_UNKNOWN,
+                "the commit was not confirmed within %s; it may have been applied, and is safe to repeat"
                         .formatted(timeout),
                 true,
                 true);
