@@ -108,7 +108,7 @@ class AddressListTest {
 
     @Test
     void acceptsIpv6Address() {
-        try (MqClient client = client("[::1]:1", second.address())) {
+        try (MqClient client = client(second.address().replaceFirst(".*:", "[::ffff:127.0.0.1]:"))) {
             assertWorks(client);
         }
     }

@@ -15,6 +15,8 @@ import io.mq.proto.Written;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 /** Acknowledges frames without processing them, so that a benchmark measures only the producer. */
 final class SinkService implements AutoCloseable {
@@ -34,7 +36,7 @@ final class SinkService implements AutoCloseable {
         ServerServiceDefinition service = ServerServiceDefinition.builder(MessageQueueServiceGrpc.SERVICE_NAME)
                 .addMethod(method, ServerCalls.asyncBidiStreamingCall(Frames::new))
                 .build();
-        return new SinkService(NettyServerBuilder.forPort(0)
+        return new SinkService(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(service)
                 .directExecutor()
                 .build()

@@ -141,8 +141,8 @@ class ScrubberTest {
     @Test
     void segmentsExpiredDuringAPassCauseNoErrors() throws IOException {
         scrubber.advance(1);
-        fixture.log().checkpointed(fixture.forced());
         fixture.log().advanceStart(RECORDS);
+        fixture.log().checkpointed(fixture.forced());
         fixture.log().deleteObsolete();
         scrubAll();
         assertThat(damage).isEmpty();

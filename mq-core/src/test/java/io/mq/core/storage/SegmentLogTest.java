@@ -199,8 +199,8 @@ class SegmentLogTest {
     @Test
     void readOfAnExpiredSegmentReportsTheNewLogStart() throws Exception {
         fixture.append(50);
-        log.checkpointed(fixture.forced());
         log.advanceStart(40);
+        log.checkpointed(fixture.forced());
         log.deleteObsolete();
         OffsetOutOfRangeException gone =
                 catchThrowableOfType(OffsetOutOfRangeException.class, () -> log.read(new LogCursor(3), 1));
