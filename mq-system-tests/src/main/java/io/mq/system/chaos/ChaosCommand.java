@@ -170,10 +170,10 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        requireOptionsThatGoTogether();
         long chosenSeed = seed == null ? new Random().nextLong(1_000_000_000) : seed;
         Path workingDirectory = directory == null ? Files.createTempDirectory("mq-chaos") : directory;
         PrintStream progress = isJsonWanted ? System.err : System.out;
-        requireOptionsThatGoTogether();
         int status;
         if (heavy != null) {
             status = runHeavy(workingDirectory, chosenSeed, progress);

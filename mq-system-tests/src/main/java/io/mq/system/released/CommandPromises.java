@@ -15,9 +15,10 @@ final class CommandPromises {
 
     /**
      * Matches an option or a subcommand in help output. The match includes the {@code =} of an option that takes a
-     * value. A subcommand is recognized by the description that follows it.
+     * value. A subcommand is recognized by the description that follows it. Lines that are indented further
+     * continue a description.
      */
-    private static final Pattern NAMED = Pattern.compile("^ {2,}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
+    private static final Pattern NAMED = Pattern.compile("^ {2,8}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
 
     private static final String CLI = "mq ";
     private static final String CLI_JAR = "../../mq-cli/target/mq-cli.jar";
