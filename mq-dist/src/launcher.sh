@@ -51,7 +51,7 @@ java_command() {
 find_java() {
     advice="install Java 17 or newer, or set JAVA_HOME to one"
     java=$(java_command java)
-    [ -n "$java" ] || die "java is not there; $advice"
+    [ -n "$java" ] || die "java was not found; $advice"
     real_java=$(readlink -f "$java")
     java_home=${real_java%/bin/java}
     if grep -Eqs '^JAVA_VERSION="([1-9]|1[0-6])[^0-9]' "${java_home%/jre}/release"; then
@@ -191,7 +191,7 @@ run_dev() {
     done
     # shellcheck disable=SC2086 # They are several.
     trap 'kill $nodes 2>/dev/null' INT TERM
-    echo "Three nodes are starting; what they print is in $1/n1.log to n3.log."
+    echo "Three nodes are starting; their logs are $1/n1.log to n3.log."
     for i in 1 2 3; do
         while ! grep -qs " is ready after " "$1/n$i.log"; do
             # shellcheck disable=SC2086
@@ -203,7 +203,7 @@ run_dev() {
         process=$(echo "$nodes" | cut -d ' ' -f $((i + 1)))
         echo "  n$i  gRPC 127.0.0.1:5005$i  REST $http://127.0.0.1:808$i  process $process"
     done
-    echo "Each takes every call. Ctrl-C stops all; kill -9 one and see the others go on."
+    echo "Every node accepts every call. Ctrl-C stops all nodes; kill -9 one to try a failover."
     # The first one ends with the signal, the second with the nodes.
     wait || true
     wait || true

@@ -57,8 +57,10 @@ public final class BatchParser {
             int field = tag >>> 3;
             switch (tag & 7) {
                 case ProtoInput.FIXED32 ->
-                    setNumericField(field, Integer.toUnsignedLong(littleEndian(4).getInt()));
-                case ProtoInput.FIXED64 -> setNumericField(field, littleEndian(8).getLong());
+                    setNumericField(
+                            field, Integer.toUnsignedLong(littleEndian(4).getInt()));
+                case ProtoInput.FIXED64 ->
+                    setNumericField(field, littleEndian(8).getLong());
                 case ProtoInput.LENGTH_DELIMITED -> {
                     if (field == RECORDS) {
                         readRecords();

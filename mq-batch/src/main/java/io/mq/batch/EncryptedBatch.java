@@ -39,7 +39,8 @@ public final class EncryptedBatch {
     private static final int PLAINTEXT_AT = RecordBatch.HEADER_BYTES - CRC_BYTES;
 
     private static final int AUTHENTICATED_FIELDS_AT = RecordBatch.COUNT_AT;
-    private static final int AUTHENTICATED_FIELDS_BYTES = RecordBatch.BASE_SEQUENCE_AT + Integer.BYTES - AUTHENTICATED_FIELDS_AT;
+    private static final int AUTHENTICATED_FIELDS_BYTES =
+            RecordBatch.BASE_SEQUENCE_AT + Integer.BYTES - AUTHENTICATED_FIELDS_AT;
     private static final int CONTEXT_BYTES = 4 + 4 + KEY_ID_BYTES + 4 + AUTHENTICATED_FIELDS_BYTES;
 
     private EncryptedBatch() {}

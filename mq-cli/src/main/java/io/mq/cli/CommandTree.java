@@ -120,8 +120,9 @@ final class CommandTree {
         return command.subcommands().values().stream()
                 .distinct()
                 .map(CommandLine::getCommandSpec)
-                .sorted(Comparator.comparingInt(verb ->
-                        SUBCOMMANDS_LISTED_FIRST.contains(verb.name()) ? SUBCOMMANDS_LISTED_FIRST.indexOf(verb.name()) : SUBCOMMANDS_LISTED_FIRST.size()))
+                .sorted(Comparator.comparingInt(verb -> SUBCOMMANDS_LISTED_FIRST.contains(verb.name())
+                        ? SUBCOMMANDS_LISTED_FIRST.indexOf(verb.name())
+                        : SUBCOMMANDS_LISTED_FIRST.size()))
                 .toList();
     }
 

@@ -47,7 +47,8 @@ final class Completer {
         try {
             // Drop candidates with special characters, because the shell would insert them unquoted.
             return all().stream()
-                    .filter(word -> word.equals(FILES) || (word.startsWith(currentWord) && word.matches("[\\p{L}\\d_.@=-]+")))
+                    .filter(word ->
+                            word.equals(FILES) || (word.startsWith(currentWord) && word.matches("[\\p{L}\\d_.@=-]+")))
                     .toList();
         } catch (ExitException | ParameterException e) {
             return List.of();

@@ -163,7 +163,8 @@ final class UsageErrors {
                     .formatted(word, isOfGroup ? " (a group is not tied to a topic)" : "", usage(command));
         }
         return "'%s' has no command '%s'; %s"
-                .formatted(command.qualifiedName(), word, suggestion(command, word).orElse(help(command)));
+                .formatted(
+                        command.qualifiedName(), word, suggestion(command, word).orElse(help(command)));
     }
 
     private static Optional<String> suggestion(CommandSpec command, String word) {

@@ -120,7 +120,8 @@ public final class Admin {
                 .setPageToken(pageToken)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListConsumerGroupsMethod(), request)
-                .thenApply(response -> Page.of(List.copyOf(response.getConsumerGroupsList()), response.getNextPageToken()));
+                .thenApply(response ->
+                        Page.of(List.copyOf(response.getConsumerGroupsList()), response.getNextPageToken()));
     }
 
     /** Returns a group's members, partition assignments, lag and settings. */

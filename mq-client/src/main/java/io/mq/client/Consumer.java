@@ -206,7 +206,8 @@ public final class Consumer implements AutoCloseable {
             if (dispatcher != null) {
                 throw new IllegalStateException("this consumer already has a listener");
             }
-            dispatcher = new ListenerDispatcher(listener, listenerScheduler, assignments, buffer, session, connection, events);
+            dispatcher = new ListenerDispatcher(
+                    listener, listenerScheduler, assignments, buffer, session, connection, events);
         } finally {
             polling.unlock();
         }

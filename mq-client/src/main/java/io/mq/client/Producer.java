@@ -73,8 +73,8 @@ public final class Producer implements AutoCloseable {
         this.config = config;
         this.budget = budget;
         this.pipelines = pipelines;
-        this.keyless =
-                new KeylessPartitioner(budget::reservedBytes, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
+        this.keyless = new KeylessPartitioner(
+                budget::reservedBytes, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
         this.onClose = onClose;
     }

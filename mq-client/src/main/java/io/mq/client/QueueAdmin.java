@@ -71,7 +71,10 @@ public final class QueueAdmin {
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListQueuedMessagesMethod(), request)
                 .thenApply(response -> Page.of(
-                        response.getMessagesList().stream().map(QueuedMessage::of).toList(), response.getNextPageToken()));
+                        response.getMessagesList().stream()
+                                .map(QueuedMessage::of)
+                                .toList(),
+                        response.getNextPageToken()));
     }
 
     /**

@@ -275,7 +275,8 @@ class ProducerTest {
     void retriesPreserveMessageOrder() {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         List<Long> failOnce = new ArrayList<>(List.of(2L, 3L, 5L));
-        broker.setFrameOutcomes(frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
+        broker.setFrameOutcomes(
+                frame -> failOnce.remove((Long) frame.getFrameId()) ? FrameOutcome.BUSY : FrameOutcome.STORE);
         send(producer, 0, 1000);
         producer.flush();
         assertThat(broker.stored(0)).isEqualTo(numbered(0, 1000));
@@ -445,7 +446,8 @@ class ProducerTest {
     void timedOutMessageHasUnknownOutcomeAndLaterSendsSucceed() {
         Producer producer =
                 client.producer(config().deliveryTimeout(Duration.ofMillis(300)).build());
-        broker.setFrameOutcomes(frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
+        broker.setFrameOutcomes(
+                frame -> frame.getFrameId() == 0 ? new FrameOutcome.StoreAndKeepSilent() : FrameOutcome.STORE);
         CompletableFuture<Published> silent = send(producer, 0, 1).get(0);
         assertThat(failureOf(silent).reason()).isEqualTo(MqException.OUTCOME_UNKNOWN);
         assertThat(failureOf(silent).isOutcomeUnknown()).isTrue();

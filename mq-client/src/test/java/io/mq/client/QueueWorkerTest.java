@@ -141,7 +141,8 @@ class QueueWorkerTest extends WithRealBroker {
             });
         }
 
-        eventually(() -> assertThat(queueStats().acknowledged()).as("seed %d", seed).isEqualTo(count));
+        eventually(() ->
+                assertThat(queueStats().acknowledged()).as("seed %d", seed).isEqualTo(count));
         assertThat(done.values())
                 .as("seed %d", seed)
                 .hasSize(keys)

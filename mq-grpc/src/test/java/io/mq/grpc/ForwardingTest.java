@@ -107,7 +107,8 @@ class ForwardingTest {
 
     @Test
     void forwardedCallsAreCounted() {
-        var unused = follower.queue().publish(Requests.message("t", new byte[1000]).build());
+        var unused =
+                follower.queue().publish(Requests.message("t", new byte[1000]).build());
 
         ForwardingCounters metrics = follower.broker().status().counters().forwarded();
         assertThat(metrics.calls()).isEqualTo(1);
@@ -243,7 +244,8 @@ class ForwardingTest {
 
         assertThat(delivered()).isLessThan(100);
         assertThat(follower.publish("t", "x").getOffset()).isEqualTo(100);
-        assertThat(follower.subscribe(Requests.reader("t", Requests.LATEST)).end()).isEmpty();
+        assertThat(follower.subscribe(Requests.reader("t", Requests.LATEST)).end())
+                .isEmpty();
 
         stalledSubscribers.forEach(SubscribeClient::cancel);
         stalledConsumers.forEach(ConsumeClient::cancel);
@@ -366,9 +368,10 @@ class ForwardingTest {
             leadership.leads("n1", proxy.address());
             follower.publish("t", "connected");
             proxy.freeze();
-            var call =
-                    follower.futures().peek(PeekRequest.newBuilder().setTopic("t").build());
-            await().until(() -> follower.broker().status().counters().forwarded().calls() >= 2);
+            var call = follower.futures()
+                    .peek(PeekRequest.newBuilder().setTopic("t").build());
+            await().until(() ->
+                    follower.broker().status().counters().forwarded().calls() >= 2);
             proxy.close();
 
             assertThatCall(call::get)

@@ -171,8 +171,7 @@ class MessageContentTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 255, KEY_BYTES_MAX})
     void binaryKeyIsDeliveredUnchanged(int size) {
-        assertRoundTrips(
-                request().setKey(bytes(size)).setPayload(bytes(10)).build());
+        assertRoundTrips(request().setKey(bytes(size)).setPayload(bytes(10)).build());
     }
 
     @Test

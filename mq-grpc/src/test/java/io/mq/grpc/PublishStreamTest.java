@@ -278,12 +278,14 @@ class PublishStreamTest {
 
     @Test
     void afterEpochMustMatchCurrentProducerEpoch() throws Exception {
-        assertThat(openAfterEpoch(PRODUCER, 0).next().getReady().getProducerEpoch()).isEqualTo(1);
+        assertThat(openAfterEpoch(PRODUCER, 0).next().getReady().getProducerEpoch())
+                .isEqualTo(1);
         assertThatEnd(openAfterEpoch(PRODUCER, 0).awaitFailure())
                 .hasCode(Code.ABORTED)
                 .hasReason(Reason.PRODUCER_FENCED)
                 .hasMetadata("epoch", "1");
-        assertThat(openAfterEpoch(PRODUCER, 1).next().getReady().getProducerEpoch()).isEqualTo(2);
+        assertThat(openAfterEpoch(PRODUCER, 1).next().getReady().getProducerEpoch())
+                .isEqualTo(2);
         for (PublishStreamClient nonsense : List.of(openAfterEpoch(PRODUCER, -1), openAfterEpoch(0, 1))) {
             assertThatEnd(nonsense.awaitFailure())
                     .hasCode(Code.INVALID_ARGUMENT)

@@ -187,7 +187,8 @@ final class CertificateAuthorities implements Closeable {
     }
 
     /** Issues a client certificate with the user name as its common name. */
-    Signed signClient(String user, Path scratchDirectory) throws IOException, InterruptedException, StartupFailedException {
+    Signed signClient(String user, Path scratchDirectory)
+            throws IOException, InterruptedException, StartupFailedException {
         Keytool.run(List.of(signing(Purpose.CLIENTS, user, List.of("eku=clientAuth"), scratchDirectory)));
         return read(scratchDirectory.resolve(Purpose.CLIENTS.store()));
     }

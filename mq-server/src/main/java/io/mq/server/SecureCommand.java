@@ -143,7 +143,8 @@ final class SecureCommand implements Callable<Integer> {
     private void validateOptions() {
         hosts = hosts.stream()
                 .map(host -> HostNames.find(host)
-                        .orElseThrow(() -> usageError("--host %s is neither a host name nor an IP address".formatted(host))))
+                        .orElseThrow(
+                                () -> usageError("--host %s is neither a host name nor an IP address".formatted(host))))
                 .toList();
         requireName("--user", user);
         requireName("--client", change.client);
@@ -159,7 +160,8 @@ final class SecureCommand implements Callable<Integer> {
 
     private void requireName(String option, String name) {
         if (name != null && !USER.matcher(name).matches()) {
-            throw usageError(option + " must be 1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
+            throw usageError(
+                    option + " must be 1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
         }
     }
 
@@ -190,7 +192,9 @@ final class SecureCommand implements Callable<Integer> {
             return securing.renew(authority.folders(), hosts);
         }
         return securing.secure(
-                authority.folders(), hosts, authority.existing == null ? name.or(() -> Optional.of(DEFAULT_USER)) : name);
+                authority.folders(),
+                hosts,
+                authority.existing == null ? name.or(() -> Optional.of(DEFAULT_USER)) : name);
     }
 
     private Path directory(CoreClasses core) throws StartupFailedException {

@@ -56,7 +56,8 @@ public final class ServerCommand implements Callable<Integer> {
 
     public static void main(String[] args) throws IOException {
         if (args.length > 0
-                && CLI_COMMANDS.stream().anyMatch(cliCommand -> cliCommand.name().equals(args[0]))) {
+                && CLI_COMMANDS.stream()
+                        .anyMatch(cliCommand -> cliCommand.name().equals(args[0]))) {
             Mq.main(args);
             return;
         }
@@ -71,7 +72,8 @@ public final class ServerCommand implements Callable<Integer> {
     static CommandLine commandLine(SettingOptions settings) {
         CommandLine commandLine = new CommandLine(new ServerCommand());
         settings.addTo(commandLine.getCommandSpec());
-        CLI_COMMANDS.forEach(cliCommand -> commandLine.addSubcommand(cliCommand.name(), placeholderFor(cliCommand, commandLine)));
+        CLI_COMMANDS.forEach(
+                cliCommand -> commandLine.addSubcommand(cliCommand.name(), placeholderFor(cliCommand, commandLine)));
         return commandLine
                 .setExecutionStrategy(parsed -> {
                     settings.apply(parsed);
@@ -93,7 +95,8 @@ public final class ServerCommand implements Callable<Integer> {
 
     /** Prints a usage error and any similar options on one line, because the full usage text is several pages long. */
     private static int printUsageError(ParameterException e, String[] args) {
-        List<String> suggestions = e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
+        List<String> suggestions =
+                e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
         e.getCommandLine()
                 .getErr()
                 .printf(

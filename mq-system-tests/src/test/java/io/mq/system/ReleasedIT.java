@@ -1,7 +1,7 @@
 package io.mq.system;
 
-import static io.mq.system.ReleaseCompatibility.assertKept;
 import static io.mq.system.RecordingCall.soon;
+import static io.mq.system.ReleaseCompatibility.assertKept;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +30,8 @@ class ReleasedIT {
     }
 
     private ReleaseInspector of030() {
-        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.3.0"), work).then(ReleasedIT::assertStoredQueueResumes);
+        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.3.0"), work)
+                .then(ReleasedIT::assertStoredQueueResumes);
     }
 
     private static void assertStoredQueueResumes(ServerProcess server) {

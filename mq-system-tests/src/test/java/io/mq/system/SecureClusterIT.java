@@ -163,10 +163,14 @@ class SecureClusterIT {
                 change(server, administrator, "PATCH", "access/users/alice", "{'password':'new'}");
             }
 
-            assertThat(alices).extracting(subscription -> subscription.awaitEnd().getCode()).containsOnly(Status.Code.UNAUTHENTICATED);
+            assertThat(alices)
+                    .extracting(subscription -> subscription.awaitEnd().getCode())
+                    .containsOnly(Status.Code.UNAUTHENTICATED);
             publisher.publish("orders", "after");
             bobs.forEach(subscription -> subscription.atLeast(2));
-            assertThat(alices).allSatisfy(subscription -> assertThat(subscription.atLeast(1)).hasSize(1));
+            assertThat(alices)
+                    .allSatisfy(
+                            subscription -> assertThat(subscription.atLeast(1)).hasSize(1));
         } finally {
             clients.forEach(TestClient::close);
         }

@@ -101,19 +101,26 @@ class SecureIT {
                 assertThat(server.httpUrl()).startsWith("https://");
                 assertThat(get(server, administrator, "/api/v1/topics").statusCode())
                         .isEqualTo(200);
-                assertThat(get(server, anonymous, "/api/v1/topics").statusCode()).isEqualTo(401);
-                assertThat(get(server, wrongPassword, "/api/v1/topics").statusCode()).isEqualTo(401);
+                assertThat(get(server, anonymous, "/api/v1/topics").statusCode())
+                        .isEqualTo(401);
+                assertThat(get(server, wrongPassword, "/api/v1/topics").statusCode())
+                        .isEqualTo(401);
                 for (String page : List.of("/metrics", "/openapi", "//metrics", "/health/../metrics")) {
-                    assertThat(get(server, anonymous, page).statusCode()).as(page).isEqualTo(401);
+                    assertThat(get(server, anonymous, page).statusCode())
+                            .as(page)
+                            .isEqualTo(401);
                 }
-                assertThat(get(server, anonymous, "/health").body()).contains("UP").doesNotContain("data");
+                assertThat(get(server, anonymous, "/health").body())
+                        .contains("UP")
+                        .doesNotContain("data");
                 assertThat(listTopics(server, administrator)).isEqualTo(Status.Code.OK);
                 assertThat(listTopics(server, anonymous)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, wrongPassword)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
                 assertNamesCannotInjectLines(server, administrator);
                 assertThat(reflect(server, administrator)).isEqualTo(Status.Code.OK);
-                assertThat(reflect(server, anonymous)).isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
+                assertThat(reflect(server, anonymous))
+                        .isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
                 if (isFirst) {
                     assertThat(get(server, administrator, "/api/v1/topics/orders/partitions/0/messages/0")
                                     .body())

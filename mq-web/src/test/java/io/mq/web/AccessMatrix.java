@@ -89,7 +89,8 @@ public final class AccessMatrix {
      * @param stranger the credentials of a user without permissions
      * @param admin the credentials of the user "admin"
      */
-    public void assertPermissions(String operation, List<String> invalid, String stranger, String admin) throws Exception {
+    public void assertPermissions(String operation, List<String> invalid, String stranger, String admin)
+            throws Exception {
         boolean isProbe = FOR_PROBES.contains(operation);
         assertThat(ask(operation, null).statusCode())
                 .as("%s without credentials", operation)

@@ -13,7 +13,7 @@ final class EffectTable {
 
     static String text(List<Effect> effects) {
         StringBuilder text = new StringBuilder("%-16s %12s %9s %9s %9s %14s%n"
-                .formatted("neighbour", "acts", "p50 ms", "p99 ms", "p99.9 ms", "p99, to none"));
+                .formatted("neighbour", "acts", "p50 ms", "p99 ms", "p99.9 ms", "p99/baseline"));
         for (Effect effect : effects) {
             text.append("%-16s %,12d %9.3f %9.3f %9.3f %14.2f%n"
                     .formatted(

@@ -9,14 +9,13 @@ import java.util.function.Function;
 enum Neighbour {
     DAMAGED_FRAMES(
             "damaged-frames", "1,000 damaged frames a second, of every kind, on one PublishStream", DamagedFrames::new),
-    FALSE_COMMITS("false-commits", "1,000 commits a second of what the consumer was never sent", InvalidCommits::new),
-    ENDLESS_CREDIT(
-            "endless-credit", "100 consumers a second that give more credit than can be counted", EndlessCredit::new),
+    FALSE_COMMITS("false-commits", "1,000 commits a second of offsets that were never delivered", InvalidCommits::new),
+    ENDLESS_CREDIT("endless-credit", "100 consumers a second whose credit overflows a long", EndlessCredit::new),
     RESETS("resets", "1,000 calls a second that are opened and reset", Resets::new),
     DEAF_PRODUCERS(
-            "deaf-producers", "10 producers that send what they may and read no answer", NonReadingProducers::new),
+            "deaf-producers", "10 producers that send at full speed and read no responses", NonReadingProducers::new),
     DEAF_CONSUMERS(
-            "deaf-consumers", "100 consumers with credit for everything that read nothing", NonReadingConsumers::new),
+            "deaf-consumers", "100 consumers that grant unlimited credit but never read", NonReadingConsumers::new),
     /** Only meaningful against a server that requires authentication. */
     WRONG_PASSWORDS("wrong-passwords", "100,000 calls a minute, each with another wrong password", WrongPasswords::new);
 

@@ -47,7 +47,10 @@ final class NeighbourCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (BadNeighbour connected = neighbour.connect(new Endpoint(address, login.login()))) {
-            runCommands(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.out, connected);
+            runCommands(
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+                    System.out,
+                    connected);
         }
         return 0;
     }

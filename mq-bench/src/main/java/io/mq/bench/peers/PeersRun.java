@@ -36,8 +36,8 @@ final class PeersRun {
 
     private void measureBroker(String title, Peer broker) throws IOException {
         progress.show(title + ": starting");
-        Path directory =
-                cleanup.register(() -> BrokerRunDirectory.create(plan.directory())).path();
+        Path directory = cleanup.register(() -> BrokerRunDirectory.create(plan.directory()))
+                .path();
         RunningBroker running = broker.start(directory, plan.topology(), cleanup);
         BrokerMemory memory = BrokerMemory.of(running.pids());
         progress.show(title + ": warming up");

@@ -30,7 +30,7 @@ final class ResultTable {
                 table.append(row(results, names, workload, statistic));
             }
         }
-        table.append("More messages/s are better, and so are fewer ms.%n".formatted());
+        table.append("Higher throughput and lower latency are better.%n".formatted());
         return table.append(memory(results, names)).toString();
     }
 
@@ -50,14 +50,15 @@ final class ResultTable {
         if (rows.isEmpty()) {
             return "";
         }
-        StringBuilder head = new StringBuilder("%n".formatted()).append(LABEL.formatted("resident at most, MB"));
+        StringBuilder head = new StringBuilder("%n".formatted()).append(LABEL.formatted("peak RSS, MB"));
         names.forEach(name -> head.append(CELL.formatted(name)));
         return head.append("%n".formatted()).append(rows).toString();
     }
 
     private static String row(Results results, List<String> names, Workload workload, int statistic) {
         Measure measure = workload.measure();
-        String label = "%s %s".formatted(workload.label(), measure.statisticNames().get(statistic));
+        String label =
+                "%s %s".formatted(workload.label(), measure.statisticNames().get(statistic));
         StringBuilder row = new StringBuilder(LABEL.formatted(label.strip() + ", " + measure.unit()));
         names.forEach(name -> row.append(CELL.formatted(measure.format(results.median(workload, name, statistic)))));
         others(names)

@@ -68,7 +68,8 @@ abstract class SideBySideCommand implements Callable<Integer> {
         requireWritableChart();
         Path existing = existingDirectory();
         Topology topology = isCluster ? Topology.CLUSTER : Topology.ALONE;
-        List<Peer> brokers = availableBrokers(workloads(topology).stream().anyMatch(Workload::needsQueueClient), comments);
+        List<Peer> brokers =
+                availableBrokers(workloads(topology).stream().anyMatch(Workload::needsQueueClient), comments);
         RunPlan plan = new RunPlan(
                 runs(isQuick), brokers, topology, workloads(topology), isQuick, tuning.arguments(), existing);
         SettingsReport.print(plan, comments);

@@ -52,8 +52,8 @@ public final class DelayedCommand extends StateCommand {
     void fill(Endpoint server, int count) throws IOException, InterruptedException {
         ManagedChannel channel = server.connect();
         try {
-            var stub =
-                    MessageQueueServiceGrpc.newStub(channel).withDeadlineAfter(FILL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            var stub = MessageQueueServiceGrpc.newStub(channel)
+                    .withDeadlineAfter(FILL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             Acknowledgements stored = new Acknowledgements();
             Window window = new Window(IN_FLIGHT, stored);
             Random random = new Random(SEED);

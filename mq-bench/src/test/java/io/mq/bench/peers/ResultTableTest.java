@@ -36,6 +36,6 @@ class ResultTableTest {
         assertThat(ResultTable.of(results, List.of(Peers.MQ, Peers.OTHERS.get(0)))
                         .lines())
                 .map(line -> line.strip().replaceAll(" +", " "))
-                .endsWith("resident at most, MB mq kafka", "publish-100B 412 1,250");
+                .endsWith("peak RSS, MB mq kafka", "publish-100B 412 1,250");
     }
 }

@@ -67,8 +67,8 @@ public record ContextCommand(CliInvocation call) {
         call.done(row(store, name), "The current context is '" + name + "'.");
         Stream.of("MQ_SERVER", "MQ_CONTEXT")
                 .filter(variable -> call.shell().variable(variable).isPresent())
-                .forEach(variable ->
-                        call.shell().printStatus(variable + " is set in this shell and overrides the current context."));
+                .forEach(variable -> call.shell()
+                        .printStatus(variable + " is set in this shell and overrides the current context."));
     }
 
     @Command(name = "unset", aliases = "unselect", description = "Unset the current context.")

@@ -266,20 +266,25 @@ public record DeadLettersCommand(CliInvocation call) {
                             description = "Select messages in this state. Default: dead.")
                     String state) {
         OptionValues.require(
-                selection.selectorCount() == 1, "select messages with exactly one of --message, --cause/--reason and --all");
+                selection.selectorCount() == 1,
+                "select messages with exactly one of --message, --cause/--reason and --all");
         Route route = queue.route(call);
         Json request = selection.toJson().with("state", state);
         long count = call.rest()
                 .send("POST", route.below("discard"), request.with("dryRun", true))
                 .number("changed");
         if (selection.places != null && count < Set.copyOf(selection.places).size()) {
-            throw ExitException.failed(describeStateMismatch(route, selection.places, state) + "; nothing was discarded");
+            throw ExitException.failed(
+                    describeStateMismatch(route, selection.places, state) + "; nothing was discarded");
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
         // Send the message count that the user confirmed. The node then rejects the request if the number of matching
         // messages changed while the prompt was open.
         Json result = call.rest()
-                .send("POST", route.below("discard"), request.with("dryRun", null).with("expected", count));
+                .send(
+                        "POST",
+                        route.below("discard"),
+                        request.with("dryRun", null).with("expected", count));
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");
     }
 

@@ -84,7 +84,8 @@ final class ChannelCalls {
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
     /** @param handlerExecutor the executor that runs the request handler; it may reject tasks */
-    ChannelCalls(JChannel channel, Executor handlerExecutor, CallHandler callHandler, OrderedCallHandler orderedHandler) {
+    ChannelCalls(
+            JChannel channel, Executor handlerExecutor, CallHandler callHandler, OrderedCallHandler orderedHandler) {
         this.channel = channel;
         this.handlerExecutor = handlerExecutor;
         this.callHandler = callHandler;

@@ -55,7 +55,8 @@ sealed interface BootstrapDecision {
         if (self.hasData()) {
             return new Form();
         }
-        Optional<NodeInfo> nodeWithData = present.stream().filter(NodeInfo::hasData).findFirst();
+        Optional<NodeInfo> nodeWithData =
+                present.stream().filter(NodeInfo::hasData).findFirst();
         if (nodeWithData.isPresent()) {
             return new Wait("node %s is about to form the cluster"
                     .formatted(nodeWithData.get().nodeId()));
@@ -69,8 +70,9 @@ sealed interface BootstrapDecision {
         List<String> addresses =
                 seeds.addresses().stream().map(HostAndPort::toString).toList();
         Set<String> reachable = present.stream().map(NodeInfo::clusterAddress).collect(Collectors.toSet());
-        List<String> missing =
-                addresses.stream().filter(address -> !reachable.contains(address)).toList();
+        List<String> missing = addresses.stream()
+                .filter(address -> !reachable.contains(address))
+                .toList();
         return missing.isEmpty()
                 ? formAt(addresses.get(0), self)
                 : new Wait(

@@ -105,7 +105,8 @@ public record ClusterConfig(
             Configuration configuration, Setting<HostAndPort> setting, HostAndPort address) {
         HostAndPort given = configuration.get(setting);
         if (given.port() == 0) {
-            throw invalidAddress(setting, given, "has no fixed port", new HostAndPort(given.host(), defaultPort(setting)));
+            throw invalidAddress(
+                    setting, given, "has no fixed port", new HostAndPort(given.host(), defaultPort(setting)));
         }
         if (given.host().isEmpty() || isWildcardAddress(given.host())) {
             return new HostAndPort(address.host(), given.port());

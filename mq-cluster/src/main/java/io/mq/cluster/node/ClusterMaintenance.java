@@ -151,7 +151,8 @@ final class ClusterMaintenance {
             saveIdentity(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
             LOG.log(Level.INFO, "Forming cluster {0}", cluster);
         } else if (step instanceof BootstrapDecision.Join join) {
-            saveIdentity(new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
+            saveIdentity(
+                    new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
             LOG.log(Level.INFO, "Joining cluster {0}", join.cluster());
         } else if (step instanceof BootstrapDecision.Wait wait && !wait.reason().equals(problem)) {
             problem = wait.reason();
@@ -297,7 +298,8 @@ final class ClusterMaintenance {
         if (problem.equals(WAS_REMOVED)) {
             return List.of(problem);
         }
-        return Stream.concat(Stream.of(problem, snapshotProblem), shards.stream().map(ReplicaMaintenance::problem))
+        return Stream.concat(
+                        Stream.of(problem, snapshotProblem), shards.stream().map(ReplicaMaintenance::problem))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .toList();

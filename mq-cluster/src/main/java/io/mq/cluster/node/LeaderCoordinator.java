@@ -111,7 +111,8 @@ final class LeaderCoordinator {
     }
 
     private void nominate(Nomination nomination, List<NodeInfo> present, ShardStatus shard) {
-        RequestHistory history = requestHistories.computeIfAbsent(nomination.shard(), name -> new RequestHistory(nanoClock.getAsLong()));
+        RequestHistory history =
+                requestHistories.computeIfAbsent(nomination.shard(), name -> new RequestHistory(nanoClock.getAsLong()));
         String leader = shard.leader().orElse("");
         if (nomination.isHandover()) {
             handOver(nomination, leader, present, history);

@@ -93,7 +93,9 @@ final class VoterCoordinator {
         Set<String> replicas =
                 shards.stream().flatMap(shard -> shard.replicas().stream()).collect(Collectors.toSet());
         unreachableSince.keySet().removeIf(peer -> reachable.contains(peer) || !replicas.contains(peer));
-        replicas.stream().filter(peer -> !reachable.contains(peer)).forEach(peer -> unreachableSince.putIfAbsent(peer, now));
+        replicas.stream()
+                .filter(peer -> !reachable.contains(peer))
+                .forEach(peer -> unreachableSince.putIfAbsent(peer, now));
     }
 
     private Set<String> longUnreachable(long now) {

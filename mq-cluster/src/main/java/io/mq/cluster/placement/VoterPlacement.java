@@ -122,7 +122,10 @@ public final class VoterPlacement {
             Optional<String> from = demotable(shard).stream().max(Comparator.comparing(this::load));
             Optional<String> to = leastLoaded(shard.observers(), eligible);
             boolean isFullyAvailable = shard.leader().isPresent() && present.containsAll(shard.voters());
-            if (isFullyAvailable && from.isPresent() && to.isPresent() && load(from.get()) - load(to.get()) > bestGain) {
+            if (isFullyAvailable
+                    && from.isPresent()
+                    && to.isPresent()
+                    && load(from.get()) - load(to.get()) > bestGain) {
                 bestGain = load(from.get()) - load(to.get());
                 best = Optional.of(new VoterChange(shard.shard(), to, from));
             }

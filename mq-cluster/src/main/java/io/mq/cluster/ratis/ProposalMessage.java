@@ -30,7 +30,8 @@ final class ProposalMessage extends AppendedMessage {
     /** @param cause the local failure, or null if another node reported the outcome */
     void end(ProposalOutcome outcome, Throwable cause) {
         if (outcome == ProposalOutcome.UNKNOWN) {
-            proposal.failWithUnknownOutcome(cause == null ? new IOException("the leader does not know the outcome") : cause);
+            proposal.failWithUnknownOutcome(
+                    cause == null ? new IOException("the leader does not know the outcome") : cause);
         } else if (outcome != ProposalOutcome.COMMITTED) {
             proposal.refuse(outcome.refusal(cause));
         }

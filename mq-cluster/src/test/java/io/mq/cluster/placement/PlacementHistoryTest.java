@@ -157,7 +157,10 @@ class PlacementHistoryTest {
         List<String> open = new ArrayList<>(reached);
         while (!open.isEmpty()) {
             for (ShardReplicas shard : led.get(open.remove(0))) {
-                shard.nodes().stream().filter(this::isEligible).filter(reached::add).forEach(open::add);
+                shard.nodes().stream()
+                        .filter(this::isEligible)
+                        .filter(reached::add)
+                        .forEach(open::add);
             }
         }
         return reached;

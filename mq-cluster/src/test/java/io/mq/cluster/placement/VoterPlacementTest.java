@@ -141,7 +141,9 @@ class VoterPlacementTest {
             int left = 10 * nodes.size() * shards.size();
             for (List<VoterChange> changes = propose(Set.of()); !changes.isEmpty(); changes = propose(Set.of())) {
                 changes.forEach(this::follow);
-                assertThat(left--).as("remaining changes allowed before convergence").isPositive();
+                assertThat(left--)
+                        .as("remaining changes allowed before convergence")
+                        .isPositive();
             }
             int expected = Math.min(factor, nodes.size());
             assertThat(shards.values())

@@ -1,7 +1,7 @@
 package io.mq.cluster.ratis;
 
-import static io.mq.core.journal.RecordingStateMachine.command;
 import static io.mq.core.journal.RecordingStateMachine.abbreviate;
+import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -26,7 +26,8 @@ public final class Passwords {
 
     public static String hash(char[] password) {
         // bcrypt reads only 72 bytes, so longer passwords are hashed with SHA-512 first.
-        return BCrypt.with(VERSION, LongPasswordStrategies.hashSha512(VERSION)).hashToString(COST, normalized(password));
+        return BCrypt.with(VERSION, LongPasswordStrategies.hashSha512(VERSION))
+                .hashToString(COST, normalized(password));
     }
 
     public static boolean matches(char[] password, String hash) {

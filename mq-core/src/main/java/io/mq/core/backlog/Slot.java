@@ -126,7 +126,8 @@ final class Slot {
                 out.add(own.heldCount);
             });
         }
-        out.addOptional(Optional.ofNullable(compactAttributes), own -> own.expand().pack(out));
+        out.addOptional(
+                Optional.ofNullable(compactAttributes), own -> own.expand().pack(out));
     }
 
     /** Deserializes a slot and adds it to {@code slots}. */

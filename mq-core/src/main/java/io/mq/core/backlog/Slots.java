@@ -51,8 +51,10 @@ final class Slots {
     private Page recent;
 
     private final SharedValues<Slot.Hold> holds = new SharedValues<>(Slot.Hold::heapBytes);
-    private final SharedValues<MessageAttributes> attributesWithReason = new SharedValues<>(MessageAttributes::heapBytes);
-    private final SharedValues<MessageAttributes> attributesWithoutReason = new SharedValues<>(MessageAttributes::heapBytes);
+    private final SharedValues<MessageAttributes> attributesWithReason =
+            new SharedValues<>(MessageAttributes::heapBytes);
+    private final SharedValues<MessageAttributes> attributesWithoutReason =
+            new SharedValues<>(MessageAttributes::heapBytes);
     private int size;
     private int slotsWithAttributes;
     private long attributesBytes;

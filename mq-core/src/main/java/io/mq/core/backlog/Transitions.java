@@ -137,8 +137,10 @@ final class Transitions {
             return failPermanently(slot, Cause.ATTEMPTS_EXHAUSTED, settlement.reason(), now, retries);
         }
         long jitterSeed = settlement.leaseId() + slot.offset * 7919;
-        long delay =
-                settlement.delay().map(Duration::toMillis).orElseGet(() -> retries.backoffMillis(slot.attempts, jitterSeed));
+        long delay = settlement
+                .delay()
+                .map(Duration::toMillis)
+                .orElseGet(() -> retries.backoffMillis(slot.attempts, jitterSeed));
         setAside(slot, Status.DELAYED, now + delay, Optional.empty(), settlement.reason());
         return delay == 0 ? release(slot) : DeliveryState.DELAYED;
     }

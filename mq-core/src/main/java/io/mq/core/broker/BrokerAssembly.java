@@ -192,7 +192,9 @@ final class BrokerAssembly {
     }
 
     private Leadership leadership(int shard) {
-        return membership.map(nodeMembership -> nodeMembership.leadership(shard)).orElse(platform.leadership());
+        return membership
+                .map(nodeMembership -> nodeMembership.leadership(shard))
+                .orElse(platform.leadership());
     }
 
     private ShardData data(int shard, CheckpointStore.Opener opener, StateListener listener) throws IOException {
@@ -224,7 +226,8 @@ final class BrokerAssembly {
                         !directory.disk().list(directory.raft()).isEmpty());
     }
 
-    private RaftJournalSource raftJournalSource(NodeMembership nodeMembership, int shard, ShardData.Platform dataPlatform) {
+    private RaftJournalSource raftJournalSource(
+            NodeMembership nodeMembership, int shard, ShardData.Platform dataPlatform) {
         RaftJournalConfig raftConfig = config.raftJournal(shardCount());
         return new RaftJournalSource(
                 raftConfig,

@@ -114,7 +114,8 @@ public final class BrokerStatus {
         List<String> clusterProblems = membership.map(NodeMembership::problems).orElse(List.of());
         problems.addAll(clusterProblems);
         problemSources.forEach(source -> problems.addAll(source.get()));
-        return new BrokerHealth(isLive, isLive && !isClosing && !encryption.isAwaited() && clusterProblems.isEmpty(), problems);
+        return new BrokerHealth(
+                isLive, isLive && !isClosing && !encryption.isAwaited() && clusterProblems.isEmpty(), problems);
     }
 
     /**

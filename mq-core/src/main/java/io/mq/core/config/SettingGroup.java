@@ -71,7 +71,13 @@ final class SettingGroup {
     }
 
     Setting<Long> bytes(String key, String defaultText, long min, long max, String meaning) {
-        return add(key, "bytes", defaultText, formatBytes(min) + " to " + formatBytes(max), meaning, Parsers.bytes(min, max));
+        return add(
+                key,
+                "bytes",
+                defaultText,
+                formatBytes(min) + " to " + formatBytes(max),
+                meaning,
+                Parsers.bytes(min, max));
     }
 
     Setting<Duration> duration(String key, String defaultText, Duration min, Duration max, String meaning) {

@@ -182,7 +182,8 @@ public final class BatchCache {
 
     /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
     private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
-        RecordBatch batch = decryptor.decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
+        RecordBatch batch = decryptor
+                .decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
                 .batches()
                 .get(0);
         List<ByteBuffer> records;

@@ -75,12 +75,13 @@ public final class FetchSession {
 
     /** Starts or restarts sending a partition. If the request fails, the subscription is ended. */
     public void start(PartitionFetch fetch) {
-        pendingRequests = pendingRequests.thenCompose(
-                        before -> matchesLocalState(fetch) ? CompletableFuture.<Void>completedFuture(null) : catchUp.get())
+        pendingRequests = pendingRequests
+                .thenCompose(before ->
+                        matchesLocalState(fetch) ? CompletableFuture.<Void>completedFuture(null) : catchUp.get())
                 .thenRun(() -> open(fetch))
                 .exceptionally(failure -> {
-                    subscription.endLater(
-                            Failures.toBrokerException(failure, "partition %d cannot be read".formatted(fetch.partition())));
+                    subscription.endLater(Failures.toBrokerException(
+                            failure, "partition %d cannot be read".formatted(fetch.partition())));
                     return null;
                 });
     }

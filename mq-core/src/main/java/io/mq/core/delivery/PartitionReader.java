@@ -225,7 +225,8 @@ final class PartitionReader implements SubscriberAssignment {
         if (slice.isEmpty()) {
             return 0;
         }
-        LogSlice decrypted = context.decryptor().decrypt(partition, log, slice, buffers(subscriber, context.decryptionBuffers()));
+        LogSlice decrypted =
+                context.decryptor().decrypt(partition, log, slice, buffers(subscriber, context.decryptionBuffers()));
         long from = cursor.nextOffset();
         long next = subscriber instanceof MessageSubscriber
                 ? offer(decrypted, from, deliveryFilter, subscriber, context).nextOffset()

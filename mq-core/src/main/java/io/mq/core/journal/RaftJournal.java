@@ -240,7 +240,8 @@ public final class RaftJournal extends QueuedJournal {
                 throw e;
             }
             if (completions.isEmpty()) {
-                own.failWithUnknownOutcome(new IllegalStateException("an installed snapshot already contains the entry"));
+                own.failWithUnknownOutcome(
+                        new IllegalStateException("an installed snapshot already contains the entry"));
             } else {
                 listener.entryApplied(own.commands(), own.size());
                 listener.entryCommitted(own.ageNanos());
@@ -295,7 +296,8 @@ public final class RaftJournal extends QueuedJournal {
             }
             // The snapshot may already contain the commands of in-flight proposals. This node would never apply those
             // commands, so their futures would never complete. Fail all in-flight proposals with an unknown outcome.
-            inFlight.forEach(proposal -> proposal.failWithUnknownOutcome(new IllegalStateException("a snapshot was installed")));
+            inFlight.forEach(
+                    proposal -> proposal.failWithUnknownOutcome(new IllegalStateException("a snapshot was installed")));
             return position;
         }
 

@@ -251,7 +251,8 @@ final class Dispatcher {
         long since = offer.source.noEligibleMemberSince.orElse(nanoTime());
         offer.source.noEligibleMemberSince = OptionalLong.of(since);
         boolean isOverdue = nanoTime() - since
-                > Math.min(settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
+                > Math.min(
+                        settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
         return isOverdue && leastLoaded.isNewBatch() ? List.of(leastLoaded.holdingNothing()) : List.of();
     }
 
@@ -293,7 +294,11 @@ final class Dispatcher {
                                                     granted.get(i)));
                                 }
                             } else {
-                                failed(offer, chosen, demands, Failures.toBrokerException(failure, "messages cannot be leased"));
+                                failed(
+                                        offer,
+                                        chosen,
+                                        demands,
+                                        Failures.toBrokerException(failure, "messages cannot be leased"));
                             }
                         },
                         serialExecutor);

@@ -87,8 +87,8 @@ public final class Membership extends Member {
             // detected long after the worker has reconnected.
             if (leaveReason == LeaveReason.FINISHED
                     || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
-                partitions.forEach(partition ->
-                        backlog(topic, partition).ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
+                partitions.forEach(partition -> backlog(topic, partition)
+                        .ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
             }
         });
     }

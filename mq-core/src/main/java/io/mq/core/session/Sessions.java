@@ -85,7 +85,8 @@ public final class Sessions {
         this.accounts = new Accounts(platform.nanoClock());
         this.audit = audit;
         this.createdTopics = new CreatedTopics(broker);
-        this.unrestricted = new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
+        this.unrestricted =
+                new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
     }
 
     /** Returns whether authentication is enabled, either as optional or as required. */

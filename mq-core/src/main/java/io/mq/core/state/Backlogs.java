@@ -130,7 +130,8 @@ public final class Backlogs implements StatePart, LogUser {
                         Map.of("consumer_group", queue.group())));
         add(backlog);
         R answer = change.apply(backlog);
-        offsets.updateQueueOffset(queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
+        offsets.updateQueueOffset(
+                queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
         changed(backlog);
         return answer;
     }

@@ -193,7 +193,7 @@ public final class ShardState implements StateMachine {
         return keys;
     }
 
-    /** Returns whether no topic has ever been created. Call only while no command is being applied. */
+    /** Returns whether no topic has ever been created. Thread-safe. */
     public boolean isNew() {
         return catalog.isNew();
     }

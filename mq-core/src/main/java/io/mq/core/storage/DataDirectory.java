@@ -50,7 +50,8 @@ public final class DataDirectory implements Closeable {
      * The files and directories that may exist in a new data directory before {@code node.properties} is written. Any
      * other entry means that the directory does not belong to mq.
      */
-    private static final Set<String> ALLOWED_IN_NEW_DIRECTORY = Set.of(LOCK, NODE_PROPERTIES + ".tmp", "runtime", "security", "lost+found");
+    private static final Set<String> ALLOWED_IN_NEW_DIRECTORY =
+            Set.of(LOCK, NODE_PROPERTIES + ".tmp", "runtime", "security", "lost+found");
 
     private final Disk disk;
     private final Path root;
@@ -169,12 +170,14 @@ public final class DataDirectory implements Closeable {
     private static StartupException damaged(Path propertiesFile) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                "%s is damaged: expected the keys format and node-id; restore it from a copy".formatted(propertiesFile));
+                "%s is damaged: expected the keys format and node-id; restore it from a copy"
+                        .formatted(propertiesFile));
     }
 
     private static void requireNoUnrelatedFiles(Disk disk, Path root) throws IOException {
         Optional<Path> foreign = disk.list(root).stream()
-                .filter(entry -> !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
+                .filter(entry ->
+                        !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
                 .findFirst();
         if (foreign.isPresent()) {
             throw new StartupException(

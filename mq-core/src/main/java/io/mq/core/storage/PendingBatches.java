@@ -45,7 +45,9 @@ final class PendingBatches {
     }
 
     List<RecordBatch> unwritten() {
-        return bySegment.stream().flatMap(pending -> pending.unwritten().stream()).toList();
+        return bySegment.stream()
+                .flatMap(pending -> pending.unwritten().stream())
+                .toList();
     }
 
     /**

@@ -34,7 +34,8 @@ public final class SegmentRewrite implements Closeable {
     private final LogCursor cursor;
     private int size;
 
-    private SegmentRewrite(SegmentLog log, LogSegment segment, UnaryOperator<RecordBatch> transform) throws IOException {
+    private SegmentRewrite(SegmentLog log, LogSegment segment, UnaryOperator<RecordBatch> transform)
+            throws IOException {
         this.log = log;
         this.segment = segment;
         this.transform = transform;

@@ -28,7 +28,10 @@ import java.util.stream.Stream;
  * @param trusted the certificates that can serve as trusted CAs; the same as {@code shown}, except in a PKCS12 file
  */
 record CertificateFile(
-        SettingFile file, List<PrivateKey> keys, List<X509Certificate> chainCertificates, List<X509Certificate> trusted) {
+        SettingFile file,
+        List<PrivateKey> keys,
+        List<X509Certificate> chainCertificates,
+        List<X509Certificate> trusted) {
 
     /**
      * @param password the password file, if one is configured

@@ -127,7 +127,9 @@ class BrokerStatusTest {
                 .startsWith("stored messages are damaged: " + segment + "@0: batch records CRC");
         long passes = fixture.broker().status().scrubPasses();
         await().until(() -> fixture.broker().status().scrubPasses() > passes + 1);
-        assertThat(fixture.broker().status().corruptionCount()).as("distinct corruptions").isEqualTo(1);
+        assertThat(fixture.broker().status().corruptionCount())
+                .as("distinct corruptions")
+                .isEqualTo(1);
     }
 
     @Test

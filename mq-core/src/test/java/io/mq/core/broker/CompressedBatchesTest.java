@@ -135,7 +135,8 @@ class CompressedBatchesTest {
                 new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.of(1000), Optional.of(true));
         create("small", small);
         assertStored("small", validBatch(Compression.LZ4, "x".repeat(1000)));
-        assertRefused("small", validBatch(Compression.LZ4, "x".repeat(3000)), "batch.records: record 0 has", "at most 2024");
+        assertRefused(
+                "small", validBatch(Compression.LZ4, "x".repeat(3000)), "batch.records: record 0 has", "at most 2024");
     }
 
     @Test

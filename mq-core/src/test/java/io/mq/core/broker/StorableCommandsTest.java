@@ -99,6 +99,6 @@ class StorableCommandsTest {
         Topic topic =
                 topics.create("t".repeat(246), 1, TopicConfig.DEFAULTS).join().topic();
 
-        assertThatThrownBy(() -> topics.mirror(topic).join()).hasMessageContaining("no room in its name");
+        assertThatThrownBy(() -> topics.mirror(topic).join()).hasMessageContaining("too long for the suffix");
     }
 }

@@ -107,7 +107,9 @@ class CommandCodecTest {
     private static ByteBuffer encoded(Command<?> command) {
         ByteBuffer bytes = ByteBuffer.allocate(CommandCodec.sizeOf(command)).order(ByteOrder.LITTLE_ENDIAN);
         CommandCodec.encode(command, bytes);
-        assertThat(bytes.hasRemaining()).as("unused bytes in a buffer of sizeOf() bytes").isFalse();
+        assertThat(bytes.hasRemaining())
+                .as("unused bytes in a buffer of sizeOf() bytes")
+                .isFalse();
         return bytes.flip();
     }
 

@@ -611,7 +611,10 @@ class SessionsTest {
             fixture.publish(topic, "m");
             fixture.broker().groups().commit("g", topic, 0, 0, "").join();
             for (int i = 0; i < 3; i++) {
-                fixture.broker().groups().stuckReaders().recordDisconnect(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
+                fixture.broker()
+                        .groups()
+                        .stuckReaders()
+                        .recordDisconnect(new StuckReaders.Reader("g", "", topic, 0), 0, 1, "");
             }
         }
         Session alice = aliceWithoutRoles();

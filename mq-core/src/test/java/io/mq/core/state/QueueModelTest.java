@@ -271,9 +271,12 @@ class QueueModelTest {
                         dead,
                         DEAD_LETTERS,
                         RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
-                assertThat(commit(deadLetterCommands.get(deadLetterCommands.size() - 1))).isTrue();
+                assertThat(commit(deadLetterCommands.get(deadLetterCommands.size() - 1)))
+                        .isTrue();
                 deadLettered += dead.size();
-                assertThat(commit(any(deadLetterCommands))).as("repeated dead-lettering").isFalse();
+                assertThat(commit(any(deadLetterCommands)))
+                        .as("repeated dead-lettering")
+                        .isFalse();
             }
         }
 

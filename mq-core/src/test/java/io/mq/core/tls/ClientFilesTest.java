@@ -101,7 +101,8 @@ class ClientFilesTest {
         openSsl.run("ec -in server.key -no_public -out key");
         openSsl.join("curve-and-key", "curve", "key");
 
-        assertThat(chainSubjects(read(CERTIFICATE, "server.pem", KEY, "curve-and-key"))).containsExactly("CN=server");
+        assertThat(chainSubjects(read(CERTIFICATE, "server.pem", KEY, "curve-and-key")))
+                .containsExactly("CN=server");
     }
 
     @Test
@@ -118,7 +119,8 @@ class ClientFilesTest {
                 + Files.readString(openSsl.file("chain.pem")) + "\n\n" + Files.readString(openSsl.file("server.key"));
         Files.writeString(openSsl.file("windows.pem"), text.replace("\n", "\r\n"), Charset.forName(charset));
 
-        assertThat(chainSubjects(read(CERTIFICATE, "windows.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
+        assertThat(chainSubjects(read(CERTIFICATE, "windows.pem")))
+                .containsExactly("CN=server", "CN=between", "CN=root");
     }
 
     @Test

@@ -94,7 +94,10 @@ public final class BrokerMetrics implements BrokerListener {
      */
     public void addCertificatesOf(NodeTls tls) {
         tls.forClients().ifPresent(certificates -> {
-            timestamp("mq_certificate_expiry_timestamp_seconds", "Expiry time of the server certificate.", certificates::expiresAt);
+            timestamp(
+                    "mq_certificate_expiry_timestamp_seconds",
+                    "Expiry time of the server certificate.",
+                    certificates::expiresAt);
             timestamp(
                     "mq_certificate_renewal_due_timestamp_seconds",
                     "Time at which the server certificate is due for renewal.",

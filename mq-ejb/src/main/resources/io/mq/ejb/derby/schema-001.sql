@@ -1,4 +1,4 @@
--- What the last checkpoint holds. One row.
+-- Describes the last checkpoint. Has exactly one row.
 CREATE TABLE checkpoint (
   applied_index BIGINT NOT NULL,
   next_topic_id INT    NOT NULL

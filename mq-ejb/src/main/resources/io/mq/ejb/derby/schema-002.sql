@@ -1,12 +1,12 @@
--- Producers that want what they send twice to be stored once.
+-- Idempotent producers.
 CREATE TABLE producer (
   producer_id  BIGINT NOT NULL PRIMARY KEY,
   epoch        INT    NOT NULL,
   last_used_ms BIGINT NOT NULL
 );
 
--- What a partition has of a producer. The last batches, oldest first, as 16 bytes each: base sequence 4, count 4, base
--- offset 8, the highest byte first.
+-- A producer's state in one partition. Its last batches are listed oldest first, in 16 big-endian bytes each: base
+-- sequence (4), count (4) and base offset (8).
 CREATE TABLE producer_sequence (
   producer_id   BIGINT                    NOT NULL,
   topic_id      INT                       NOT NULL,

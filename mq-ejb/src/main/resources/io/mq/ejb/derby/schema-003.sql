@@ -1,2 +1,2 @@
--- Whether compressed batches are looked into before they are stored.
+-- Whether compressed batches are validated before they are stored.
 ALTER TABLE topic ADD COLUMN validate_compressed BOOLEAN;

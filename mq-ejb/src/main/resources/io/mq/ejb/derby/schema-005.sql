@@ -1,2 +1,2 @@
--- Over how many shards a topic's partitions are spread.
+-- The number of shards that hold the topic's partitions.
 ALTER TABLE topic ADD COLUMN shards INT NOT NULL DEFAULT 1;

@@ -1,4 +1,4 @@
--- Numbers that a shard has one of, such as its feature level.
+-- Named values of the shard, such as its feature level.
 CREATE TABLE shard_number (
   name         VARCHAR(60) NOT NULL PRIMARY KEY,
   number_value BIGINT      NOT NULL

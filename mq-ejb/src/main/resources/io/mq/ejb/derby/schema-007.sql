@@ -1,4 +1,4 @@
--- Users, tokens and rules; what is kept of each is in io.mq.core.access.AccessEntry.
+-- Users, tokens and rules, encoded by io.mq.core.access.AccessEntry.
 CREATE TABLE access_entry (
   entry_type SMALLINT                         NOT NULL,
   name       VARCHAR(250)                     NOT NULL,

@@ -1,4 +1,4 @@
--- Keys that seal topics' batches, each wrapped by a master key that is not here.
+-- The topics' encryption keys. Each is wrapped by a master key, which is stored outside the database.
 CREATE TABLE topic_key (
   key_id        BIGINT                      NOT NULL PRIMARY KEY,
   topic_id      INT                         NOT NULL,

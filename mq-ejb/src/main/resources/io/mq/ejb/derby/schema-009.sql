@@ -1,4 +1,4 @@
--- How often each partition was assigned in a group.
+-- The assignment generation of each partition in a group.
 CREATE TABLE group_generation (
   group_name   VARCHAR(249) NOT NULL,
   topic_id     INT          NOT NULL,

@@ -1,4 +1,4 @@
--- Where the partitions of a topic with several shards are, as io.mq.core.message.Placement writes it.
+-- The shard of each partition, encoded by io.mq.core.message.Placement.
 CREATE TABLE topic_placement (
   topic_id INT  NOT NULL PRIMARY KEY,
   parts    BLOB NOT NULL

@@ -1,16 +1,16 @@
--- As io.mq.core.message.GroupSettings writes them.
+-- Encoded by io.mq.core.message.GroupSettings.
 CREATE TABLE group_settings (
   group_name VARCHAR(249) NOT NULL PRIMARY KEY,
   settings   BLOB         NOT NULL
 );
 
--- As io.mq.core.message.Lifetime writes it.
+-- Encoded by io.mq.core.message.Lifetime.
 CREATE TABLE topic_lifetime (
   topic_id INT  NOT NULL PRIMARY KEY,
   lifetime BLOB NOT NULL
 );
 
--- As io.mq.core.backlog.Backlog writes them.
+-- Encoded by io.mq.core.backlog.Backlog.
 CREATE TABLE backlog_page (
   group_name   VARCHAR(249) NOT NULL,
   topic_id     INT          NOT NULL,
@@ -20,7 +20,7 @@ CREATE TABLE backlog_page (
   PRIMARY KEY (group_name, topic_id, partition_no, page_no)
 );
 
--- As io.mq.core.state.DelayIndex writes them.
+-- Encoded by io.mq.core.state.DelayIndex.
 CREATE TABLE timetable_page (
   group_name   VARCHAR(249) NOT NULL,
   topic_id     INT          NOT NULL,

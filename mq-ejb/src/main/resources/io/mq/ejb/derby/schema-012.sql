@@ -1,5 +1,5 @@
--- Room for all that 0.3.0 journaled and could not save: users with many roles, and the dead-letter topic of a topic
--- with the longest name.
+-- Widens columns for values that 0.3.0 wrote to the journal but could not checkpoint: users with many roles, and the
+-- longest names of dead-letter topics.
 ALTER TABLE access_entry ADD COLUMN wide_fields BLOB;
 UPDATE access_entry SET wide_fields = CAST(fields AS BLOB);
 ALTER TABLE access_entry DROP COLUMN fields;

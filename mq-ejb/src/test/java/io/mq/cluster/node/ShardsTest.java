@@ -214,7 +214,8 @@ class ShardsTest {
         }
     }
 
-    private static CompletableFuture<Published> publishIdempotent(String nodeId, int partition, int epoch, int sequence) {
+    private static CompletableFuture<Published> publishIdempotent(
+            String nodeId, int partition, int epoch, int sequence) {
         RecordBatch batch = RecordBatch.of(List.of(record("numbered")));
         batch.stampProducer(7, epoch, sequence);
         return broker(nodeId).batchPublisher().publish("numbered", OptionalInt.of(partition), batch, Optional.empty());

@@ -36,7 +36,13 @@ public final class MethodPermissions {
         byService.put("grpc.reflection.v1.ServerReflection", reflection);
         byService.put("grpc.reflection.v1alpha.ServerReflection", reflection);
         byService.put("grpc.channelz.v1.Channelz", Requirement.DESCRIBE_CLUSTER);
-        put(AdminServiceGrpc.SERVICE_NAME, Requirement.AUTHENTICATED, "Ping", "PingStream", "WatchLeader", "DescribeCaller");
+        put(
+                AdminServiceGrpc.SERVICE_NAME,
+                Requirement.AUTHENTICATED,
+                "Ping",
+                "PingStream",
+                "WatchLeader",
+                "DescribeCaller");
         put(
                 AdminServiceGrpc.SERVICE_NAME,
                 Requirement.PER_OPERATION,

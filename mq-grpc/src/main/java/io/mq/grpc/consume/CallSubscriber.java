@@ -58,7 +58,8 @@ public final class CallSubscriber implements MessageSubscriber {
     @Override
     public void deliver(Delivery delivery) {
         Message message = RecordMessages.toProto(delivery);
-        largeMessages.sent(delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
+        largeMessages.sent(
+                delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
         outbound.send(() -> call.onNext(message));
         throttle.sent(1, delivery.record().remaining());
     }

@@ -233,7 +233,8 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var unused = committed.whenCompleteAsync((response, failure) -> sendCommitResult(commit, response, failure), loop);
+        var unused =
+                committed.whenCompleteAsync((response, failure) -> sendCommitResult(commit, response, failure), loop);
     }
 
     private synchronized void sendCommitResult(ConsumeCommit commit, Committed committed, Throwable failure) {
@@ -273,7 +274,11 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         @Override
         public boolean isReady() {
             synchronized (ConsumeStream.this) {
-                return !hasEnded && credit.isAvailable() && outbound.isFree() && !throttle.isPausing() && call.isReady();
+                return !hasEnded
+                        && credit.isAvailable()
+                        && outbound.isFree()
+                        && !throttle.isPausing()
+                        && call.isReady();
             }
         }
 

@@ -34,7 +34,8 @@ public final class QueueSubscriber extends WorkerCall<Message> {
             ConsumeMessages.require(
                     !request.hasPartition(), "partition", "cannot be chosen in a consumer group; leave it unset");
             join(
-                    QueueMessages.request(ConsumeMessages.withConsumerId(SubscribeMessages.asInit(request), session), client),
+                    QueueMessages.request(
+                            ConsumeMessages.withConsumerId(SubscribeMessages.asInit(request), session), client),
                     OptionalInt.empty());
         } catch (RuntimeException e) {
             fail(e);

@@ -28,7 +28,8 @@ record ShardMessageSource(TopicFetchSessions fetchSessions, StuckReaders stuck, 
 
     void read(Position from) {
         ConsumeMessages.require(from.getOffset() >= 0, "read.offset", "must not be negative");
-        fetchSessions.of(from.getTopic())
+        fetchSessions
+                .of(from.getTopic())
                 .start(new FetchSession.PartitionFetch(
                         from.getPartition(), from.getGeneration(), from.getOffset(), List.of(), next -> {}));
     }

@@ -102,7 +102,8 @@ abstract class WorkerCall<A> implements Worker {
     }
 
     private void updateCapacity() {
-        boolean isOpen = membership != null && !hasEnded() && outbound.isFree() && !throttle.isPausing() && call.isReady();
+        boolean isOpen =
+                membership != null && !hasEnded() && outbound.isFree() && !throttle.isPausing() && call.isReady();
         capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
     }
 

@@ -145,7 +145,9 @@ public final class LargeSendBudget {
     private List<SendReservation> admit() {
         List<SendReservation> admitted = new ArrayList<>();
         while (!normalQueue.isEmpty() || !demotedQueue.isEmpty()) {
-            Connection first = (normalQueue.isEmpty() ? demotedQueue : normalQueue).iterator().next();
+            Connection first = (normalQueue.isEmpty() ? demotedQueue : normalQueue)
+                    .iterator()
+                    .next();
             SendReservation next = first.waiting.iterator().next();
             if (!memory.tryAcquire(next.bytes)) {
                 break;

@@ -267,10 +267,7 @@ final class LeaderConnection {
     }
 
     private void endReads(StatusRuntimeException reason) {
-        reached.stream()
-                .filter(call -> Link.isReadOnly(call.method()))
-                .toList()
-                .forEach(call -> call.endNow(reason));
+        reached.stream().filter(call -> Link.isReadOnly(call.method())).toList().forEach(call -> call.endNow(reason));
     }
 
     /** Ends all calls and closes all links. Called when the client disconnects or the server stops. */

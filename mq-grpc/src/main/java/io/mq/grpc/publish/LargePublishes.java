@@ -62,8 +62,9 @@ public final class LargePublishes {
     public ServerServiceDefinition in(ServerServiceDefinition service) {
         return RawMethods.each(
                 service,
-                method ->
-                        METHODS.contains(method.getMethodDescriptor().getFullMethodName()) ? withQueueing(method) : method);
+                method -> METHODS.contains(method.getMethodDescriptor().getFullMethodName())
+                        ? withQueueing(method)
+                        : method);
     }
 
     @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.

@@ -47,7 +47,10 @@ public final class LeaderWatches {
         shards.forEach(shard -> shard.onChange(this::notifyWatchers));
         if (isClustered()) {
             var unused = timer.scheduleWithFixedDelay(
-                    this::notifyWatchers, HEARTBEAT_INTERVAL.toNanos(), HEARTBEAT_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+                    this::notifyWatchers,
+                    HEARTBEAT_INTERVAL.toNanos(),
+                    HEARTBEAT_INTERVAL.toNanos(),
+                    TimeUnit.NANOSECONDS);
         }
     }
 

@@ -115,7 +115,8 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         OutboundFlow outbound = OutboundFlowInterceptor.ofCurrentCall();
         String client = ClientAddress.ofCurrentCall();
         if (auth.currentSession().queues().isQueue(request.getConsumerGroup())) {
-            new QueueSubscriber(auth.currentSession(), call, outbound, loops.currentOrNext(), timer).begin(request, client);
+            new QueueSubscriber(auth.currentSession(), call, outbound, loops.currentOrNext(), timer)
+                    .begin(request, client);
             return;
         }
         Executor loop = loops.current();

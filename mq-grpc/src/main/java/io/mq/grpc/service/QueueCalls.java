@@ -97,12 +97,16 @@ public final class QueueCalls {
                                         BacklogMessages.places(request.getMessagesList())),
                         BacklogMessages::changed));
         methods.replace(
-                MessageQueueServiceGrpc.getEditMessageMethod(), unaryHandler(QueueCalls::edit, BacklogMessages::toProto));
+                MessageQueueServiceGrpc.getEditMessageMethod(),
+                unaryHandler(QueueCalls::edit, BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getRedriveMethod(),
                 unaryHandler(
                         (session, request) -> session.queues()
-                                .redrive(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),
+                                .redrive(
+                                        request.getTopic(),
+                                        request.getConsumerGroup(),
+                                        BacklogMessages.request(request)),
                         BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),
@@ -161,7 +165,9 @@ public final class QueueCalls {
                         request.getTopic(),
                         request.getConsumerGroup(),
                         new MessagePlace(request.getPartition(), request.getOffset()),
-                        request.hasPayload() ? Optional.of(request.getPayload().asReadOnlyByteBuffer()) : Optional.empty(),
+                        request.hasPayload()
+                                ? Optional.of(request.getPayload().asReadOnlyByteBuffer())
+                                : Optional.empty(),
                         RecordMessages.headers(request.getHeadersMap()),
                         Set.of());
     }

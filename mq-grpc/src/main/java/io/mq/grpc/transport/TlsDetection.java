@@ -46,7 +46,9 @@ public final class TlsDetection implements ProtocolNegotiator {
             return InternalProtocolNegotiators.serverPlaintext();
         }
         ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(context(server.get()));
-        return server.get().acceptsPlaintext() ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext()) : tls;
+        return server.get().acceptsPlaintext()
+                ? new TlsDetection(tls, InternalProtocolNegotiators.serverPlaintext())
+                : tls;
     }
 
     private static SslContext context(ServerTls server) {

@@ -444,7 +444,8 @@ public final class ClusterRun {
     private void checkLogs(Cluster cluster) {
         for (Node node : cluster.nodes()) {
             String log = node.log();
-            List<String> found = FORBIDDEN_LOG_TEXTS.stream().filter(log::contains).collect(Collectors.toList());
+            List<String> found =
+                    FORBIDDEN_LOG_TEXTS.stream().filter(log::contains).collect(Collectors.toList());
             if (!found.isEmpty()) {
                 findings.lost(1, "%s has logged: %s; see its server.err".formatted(node.id(), found));
             }

@@ -157,7 +157,8 @@ public final class ReleaseInspector {
      * cluster node prints it before a leader is elected.
      */
     private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
-        HttpResponse<String> health = poll(server.httpUrl() + "/health/ready", response -> response.statusCode() == 200);
+        HttpResponse<String> health =
+                poll(server.httpUrl() + "/health/ready", response -> response.statusCode() == 200);
         if (health.statusCode() != 200) {
             throw new IOException("the node is not ready after %d s; /health/ready returned %d %s%n%s"
                     .formatted(WAIT_MAX.toSeconds(), health.statusCode(), health.body(), server.errors()));

@@ -80,7 +80,8 @@ abstract class ProcessTests extends WithNode {
     }
 
     private void awaitIn(String path, String text) {
-        awaitWithTimeout().untilAsserted(() -> assertThat(file(path)).content(UTF_8).contains(text));
+        awaitWithTimeout()
+                .untilAsserted(() -> assertThat(file(path)).content(UTF_8).contains(text));
     }
 
     @Test
@@ -99,7 +100,8 @@ abstract class ProcessTests extends WithNode {
         type(unread, "\n");
 
         assertThat(awaitExit(unread, 141)).contains("the output was closed; 0 messages acknowledged");
-        assertThat(awaitExit(bash("mq consume NAME -g NAME-log > /dev/full"), 1)).contains("No space left");
+        assertThat(awaitExit(bash("mq consume NAME -g NAME-log > /dev/full"), 1))
+                .contains("No space left");
         assertThat(json("consume NAME -g NAME -n 1").number("attempt")).isOne();
         assertThat(run("consume NAME -g NAME-log -e").ok()).isEqualTo("a\n");
     }
@@ -172,7 +174,8 @@ abstract class ProcessTests extends WithNode {
     void topicListUsesClassArchiveAndLoadsNoGrpcClasses() throws IOException {
         awaitExit(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
 
-        awaitExit(bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
+        awaitExit(
+                bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
 
         assertThat(file("classes"))
                 .content()

@@ -64,7 +64,8 @@ public final class Cluster implements Closeable {
                     ",", addresses.stream().map(NodeAddress::cluster).toList());
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions nodeOptions = nodeOptions(common, options.directory(), network.commandPrefix(i), own, seeds, count);
+                ServerOptions nodeOptions =
+                        nodeOptions(common, options.directory(), network.commandPrefix(i), own, seeds, count);
                 Optional<SmallDisk> disk =
                         features.contains(Feature.DISKS) ? Optional.of(disk(nodeOptions)) : Optional.empty();
                 cluster.nodes.add(new Node(i, own, nodeOptions, disk));

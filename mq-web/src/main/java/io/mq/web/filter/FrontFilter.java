@@ -145,7 +145,8 @@ public class FrontFilter extends HttpFilter {
                 // Fall through: a malformed media type gets the same error as a wildcard type.
             }
             throw Field.invalid(
-                    "Content-Type", "must be a media type such as application/json, found " + Field.quoted(contentType));
+                    "Content-Type",
+                    "must be a media type such as application/json, found " + Field.quoted(contentType));
         }
 
         @Override

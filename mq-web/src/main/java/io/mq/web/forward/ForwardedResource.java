@@ -97,7 +97,8 @@ public class ForwardedResource {
                         new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership))
                 .thenCompose(leaderResponse -> {
-                    if (leaderResponse.body().length() < 0 || leaderResponse.body().length() > ForwardedBody.HELD_BYTES) {
+                    if (leaderResponse.body().length() < 0
+                            || leaderResponse.body().length() > ForwardedBody.HELD_BYTES) {
                         responder.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
                     }
                     return responder.stream(head(leaderResponse, base, origin), leaderResponse.body());
@@ -117,9 +118,11 @@ public class ForwardedResource {
         return headers;
     }
 
-    private static Response.ResponseBuilder head(HttpForwarder.LeaderResponse leaderResponse, URI base, RequestOrigin origin) {
+    private static Response.ResponseBuilder head(
+            HttpForwarder.LeaderResponse leaderResponse, URI base, RequestOrigin origin) {
         Response.ResponseBuilder response = Response.status(leaderResponse.status());
-        leaderResponse.headers()
+        leaderResponse
+                .headers()
                 .forEach((name, values) -> values.forEach(value -> response.header(
                         name,
                         name.equalsIgnoreCase(HttpHeaders.LOCATION)

@@ -215,7 +215,8 @@ public final class HttpForwarder {
         executor.execute(() -> {
             try {
                 CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
-                        outgoingRequest("https://" + SocketAddresses.resolved(leader.http()), request), HttpForwarder::body);
+                        outgoingRequest("https://" + SocketAddresses.resolved(leader.http()), request),
+                        HttpForwarder::body);
                 var unusedCompletion = sent.whenCompleteAsync(
                         (response, failure) -> {
                             if (failure != null) {

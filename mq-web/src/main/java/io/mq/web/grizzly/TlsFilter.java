@@ -127,9 +127,10 @@ public final class TlsFilter extends SSLBaseFilter {
         if (tls.acceptsPlaintext()) {
             return filters.getInvokeAction();
         }
-        byte[] response = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
-                        + (NO_TLS.length() + 1) + "\r\n\r\n" + NO_TLS + "\n")
-                .getBytes(StandardCharsets.US_ASCII);
+        byte[] response =
+                ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
+                                + (NO_TLS.length() + 1) + "\r\n\r\n" + NO_TLS + "\n")
+                        .getBytes(StandardCharsets.US_ASCII);
         filters.write(Buffers.wrap(filters.getMemoryManager(), response));
         connection.closeSilently();
         return filters.getStopAction();

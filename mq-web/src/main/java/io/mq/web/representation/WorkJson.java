@@ -138,7 +138,8 @@ public final class WorkJson {
 
         Settlement toSettlement(String path) {
             if (token.length() > TOKEN_CHARS_MAX) {
-                throw Field.invalid(path + "token", "must be a token returned by receive, found " + Field.quoted(token));
+                throw Field.invalid(
+                        path + "token", "must be a token returned by receive, found " + Field.quoted(token));
             }
             return new Settlement(
                     token,

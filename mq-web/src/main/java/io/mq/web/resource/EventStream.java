@@ -80,7 +80,9 @@ final class EventStream implements BodySource {
                     // End the stream with an error event. Either the caller's credentials are no longer valid, or the
                     // node is shutting down.
                     eventsLeft = 0;
-                    return event("problem", Problem.of(Failures.toBrokerException(failure, "the statistics cannot be read")));
+                    return event(
+                            "problem",
+                            Problem.of(Failures.toBrokerException(failure, "the statistics cannot be read")));
                 });
     }
 

@@ -63,7 +63,8 @@ public class ListParameters {
             throw Field.invalid(
                     "sort",
                     "must be one of %s, %s, found %s"
-                            .formatted(BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.quoted(sort)));
+                            .formatted(
+                                    BY_NAME, String.join(", ", new TreeSet<>(metrics.keySet())), Field.quoted(sort)));
         }
         boolean isDescending = EnumNames.find("order", order, Order.values())
                 .map(Order.DESC::equals)

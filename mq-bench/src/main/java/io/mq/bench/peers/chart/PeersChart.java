@@ -52,7 +52,7 @@ public final class PeersChart {
 
     private static List<String> footnotes(Map<String, String> durabilities) {
         return Stream.concat(
-                        Stream.of("What an acknowledgement stands for:"),
+                        Stream.of("Durability of an acknowledged message:"),
                         durabilities.entrySet().stream()
                                 .map(broker -> "%s: %s".formatted(broker.getKey(), broker.getValue())))
                 .toList();

@@ -15,7 +15,9 @@ class WorkloadTest {
 
     @Test
     void lowRateLatencyWorkloadIsNotASingleNodeDefault() {
-        assertThat(Workload.defaults(Topology.ALONE)).contains(Workload.E2E_1000).doesNotContain(Workload.E2E_500);
+        assertThat(Workload.defaults(Topology.ALONE))
+                .contains(Workload.E2E_1000)
+                .doesNotContain(Workload.E2E_500);
         assertThat(Workload.find("e2e-500")).contains(Workload.E2E_500);
     }
 }

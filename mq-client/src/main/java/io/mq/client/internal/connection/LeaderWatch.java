@@ -32,7 +32,8 @@ public final class LeaderWatch {
      * The status codes that mean that the server does not support or permit {@code WatchLeader}, so the call is not
      * retried. The client works without knowing the leaders, because the server forwards calls to them.
      */
-    private static final Set<Code> NON_RETRYABLE_CODES = Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
+    private static final Set<Code> NON_RETRYABLE_CODES =
+            Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
     private final ManagedChannel bootstrap;
     private final CallOptions options;
@@ -137,7 +138,8 @@ public final class LeaderWatch {
             backoff.reset();
             Duration nextWithin = Times.of(leader.getNextWithin());
             if (!nextWithin.isZero()) {
-                timer = loop.after(nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::onHeartbeatTimeout);
+                timer = loop.after(
+                        nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::onHeartbeatTimeout);
             }
             routes.updateLeaders(leader);
             call.request(1);

@@ -112,7 +112,9 @@ public final class AssignedPartition {
      * range that this consumer's own commits explain: from its last confirmed commit to the highest that it has sent.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
-        return nextGeneration == generation + 1 && offset >= committed && offset <= Math.max(committed, commitRequested);
+        return nextGeneration == generation + 1
+                && offset >= committed
+                && offset <= Math.max(committed, commitRequested);
     }
 
     /** Advances the position to {@code nextOffset}, to skip a batch with malformed records. */

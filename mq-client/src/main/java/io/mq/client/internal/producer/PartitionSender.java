@@ -240,7 +240,8 @@ public final class PartitionSender {
     List<PendingBatch> removeOlderThan(long nanoTime) {
         List<PendingBatch> old = new ArrayList<>();
         removeOlderThan(nanoTime, inFlight, old);
-        pendingResults = (int) inFlight.stream().filter(batch -> !batch.answered).count();
+        pendingResults =
+                (int) inFlight.stream().filter(batch -> !batch.answered).count();
         removeOlderThan(nanoTime, resend, old);
         old.addAll(queue.pollOlderThan(nanoTime));
         return old;

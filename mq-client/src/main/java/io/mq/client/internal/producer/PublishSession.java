@@ -118,7 +118,9 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
         if (from != stream.currentCall()) {
             return;
         }
-        if (Errors.isRetryable(why.code()) || epochs.tryRecoverFromSelfFencing(why) || stream.isAuthenticationExpired(why)) {
+        if (Errors.isRetryable(why.code())
+                || epochs.tryRecoverFromSelfFencing(why)
+                || stream.isAuthenticationExpired(why)) {
             stream.lost(why);
         } else {
             owner.ended(why);

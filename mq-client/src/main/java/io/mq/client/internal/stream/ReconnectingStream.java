@@ -175,7 +175,9 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
 
     /** Returns whether a consumer or worker should reconnect after its call ended with this error. */
     public boolean shouldReconnect(MqException why) {
-        return Errors.isRetryable(why.code()) || why.reason().equals(Reasons.SUBSCRIBER_STALLED) || isAuthenticationExpired(why);
+        return Errors.isRetryable(why.code())
+                || why.reason().equals(Reasons.SUBSCRIBER_STALLED)
+                || isAuthenticationExpired(why);
     }
 
     /** Schedules a new call after the current call failed with a retryable error. */
@@ -221,7 +223,8 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     }
 
     private void reroute(ManagedChannel unresponsive) {
-        boolean mayStay = channel == connection.channel() || (channel == connection.bootstrap() && !owner.prefersDirectConnection());
+        boolean mayStay = channel == connection.channel()
+                || (channel == connection.bootstrap() && !owner.prefersDirectConnection());
         if (channel == unresponsive || !mayStay) {
             restart("switching to a better route to the leader");
         }

@@ -181,7 +181,8 @@ public final class EncryptionMaintenance {
      */
     public void requireNotPending() {
         if (isPending()) {
-            throw BrokerException.notLeading(pendingMessage(keyring.masterKeyId().orElseThrow()) + "; retry");
+            throw BrokerException.notLeading(
+                    pendingMessage(keyring.masterKeyId().orElseThrow()) + "; retry");
         }
     }
 
@@ -240,7 +241,7 @@ public final class EncryptionMaintenance {
         } catch (CompletionException e) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "encryption cannot begin: " + Failures.cause(e).getMessage(),
+                    "cannot enable encryption: " + Failures.cause(e).getMessage(),
                     e);
         }
     }

@@ -319,8 +319,9 @@ public final class MessageFetcher {
         LogSlice slice =
                 context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax), memory::allocate, false);
         while (!slice.isEmpty() && skippedBytes < READ_BYTES) {
-            for (RecordBatch batch :
-                    context.decryptor().decrypt(id, log, slice, memory::allocate).batches()) {
+            for (RecordBatch batch : context.decryptor()
+                    .decrypt(id, log, slice, memory::allocate)
+                    .batches()) {
                 memory.decompress(batch);
                 int first = (int) (cursor.nextOffset() - batch.baseOffset());
                 List<ByteBuffer> records = BatchRecords.of(topic, id, batch);

@@ -72,7 +72,9 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
             return refusalAsCoordinator(request.routingKey());
         }
         if (fetchServing.shard().isEmpty()) {
-            return unless(areReplicasCurrent(), "this node is not in contact with the leaders of all shards; use another node");
+            return unless(
+                    areReplicasCurrent(),
+                    "this node is not in contact with the leaders of all shards; use another node");
         }
         Shard shard = shards.all().get(fetchServing.shard().getAsInt());
         return unless(shard.leadership().isLeading(), NOT_LEADING)
@@ -88,7 +90,9 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      */
     public Optional<BrokerException> refusalAsCoordinator(String name) {
         return unless(
-                Boolean.TRUE.equals(isCoordinating.get(shards.coordinatorShard(name).number())), NOT_LEADING);
+                Boolean.TRUE.equals(
+                        isCoordinating.get(shards.coordinatorShard(name).number())),
+                NOT_LEADING);
     }
 
     private static Optional<BrokerException> unless(boolean isServed, String text) {

@@ -131,12 +131,13 @@ public final class GroupConfigurer {
         // order, this code could see offsets but no settings, and would mistake the group for a log group.
         return shards.caughtUp()
                 .thenApply(done -> hasOffsetsOrMembers(group))
-                .thenCompose(hasOffsetsOrMembers -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasOffsetsOrMembers))
+                .thenCompose(
+                        hasOffsetsOrMembers -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasOffsetsOrMembers))
                 .thenCompose(hasOffsetsOrMembers -> {
                     limiter.requireCapacityFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
-                    GroupSettings after =
-                            change.apply(before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
+                    GroupSettings after = change.apply(
+                            before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
                     return before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()

@@ -86,8 +86,9 @@ public final class StuckReaders {
 
     private String problem(Reader reader, GroupPartition partition) {
         Disconnects end = disconnects.get(reader);
-        boolean isStuck =
-                end != null && end.times >= DISCONNECTS_UNTIL_STUCK && partition.committed().orElse(0) <= end.offset;
+        boolean isStuck = end != null
+                && end.times >= DISCONNECTS_UNTIL_STUCK
+                && partition.committed().orElse(0) <= end.offset;
         return isStuck ? text(reader, end) : "";
     }
 }

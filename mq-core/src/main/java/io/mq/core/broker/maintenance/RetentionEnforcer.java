@@ -138,7 +138,8 @@ final class RetentionEnforcer {
     private long startOfSide(Shard shard, PartitionId id, SegmentLog log) throws IOException {
         long unneeded = Math.min(log.end(), shard.state().logs().firstNeeded(id));
         return id.equals(id.main().side(SideLogKind.KEPT))
-                ? Math.max(unneeded, Retention.newStart(log, KEPT_LOG_RETENTION, TopicConfig.UNLIMITED, clock.instant()))
+                ? Math.max(
+                        unneeded, Retention.newStart(log, KEPT_LOG_RETENTION, TopicConfig.UNLIMITED, clock.instant()))
                 : unneeded;
     }
 

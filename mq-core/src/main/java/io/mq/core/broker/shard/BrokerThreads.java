@@ -49,7 +49,7 @@ public record BrokerThreads(
 
     public static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
         ScheduledThreadPoolExecutor maintenance =
-                new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-upkeep"));
+                new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-maintenance"));
         maintenance.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         maintenance.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         return new BrokerThreads(

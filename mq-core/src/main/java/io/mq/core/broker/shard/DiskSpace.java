@@ -118,7 +118,10 @@ public final class DiskSpace {
         return BrokerException.of(
                         Reason.DISK_FULL,
                         "the broker's disk has %d bytes free, of which %d are reserved (mq.storage.free-bytes-min) and up to %d are needed for writes in progress; shorten retention, delete topics, or add space"
-                                .formatted(usableBytes, freeBytesMin, COPIES * (acceptedBytes.get() + previousAcceptedBytes)),
+                                .formatted(
+                                        usableBytes,
+                                        freeBytesMin,
+                                        COPIES * (acceptedBytes.get() + previousAcceptedBytes)),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }

@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Shredder {
 
-    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor POLL_DELAY =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     /**
      * How many times a shred request checks whether the key rotation has finished. At 100 ms per check, the request
@@ -90,8 +91,8 @@ public final class Shredder {
     private CompletableFuture<Long> changeMasterKey(String topic) {
         return shards.caughtUp()
                 .thenApply(done -> requireSpareKey())
-                .thenCompose(spare ->
-                        EncryptionMaintenance.switchMasterKey(shards.catalog(), spare).thenApply(before -> spare))
+                .thenCompose(spare -> EncryptionMaintenance.switchMasterKey(shards.catalog(), spare)
+                        .thenApply(before -> spare))
                 .exceptionally(failure -> {
                     throw BrokerException.of(
                             Reason.OUTCOME_UNKNOWN,

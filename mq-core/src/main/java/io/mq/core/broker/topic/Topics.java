@@ -110,9 +110,10 @@ public final class Topics {
         if (origin.name().length() + Names.DEAD_LETTER_SUFFIX.length() > Names.CHARS_MAX) {
             // A queue group cannot start reading a topic with such a long name. This case can still occur if the group
             // began reading the topic as a log group, and was converted to a queue group later.
-            return CompletableFuture.failedFuture(Bounds.invalid(
-                    "topic",
-                    "has no room in its name for '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
+            return CompletableFuture.failedFuture(
+                    Bounds.invalid(
+                            "topic",
+                            "has a name that is too long for the suffix '.dlq'; set after_last_attempt to PARK_KEY, or use a shorter name"));
         }
         return state.topic(origin.name() + Names.DEAD_LETTER_SUFFIX)
                 .filter(present -> present.mirroring(origin).equals(present))

@@ -115,9 +115,7 @@ class WriteFailureTest {
             runUntilFailure(workload, fixture, hook);
             if (fixture.data().journal().isHealthy()) {
                 healthy++;
-                assertThat(hook.isFatal())
-                        .as("must stop the shard: " + hook)
-                        .isFalse();
+                assertThat(hook.isFatal()).as("must stop the shard: " + hook).isFalse();
             } else {
                 poisoned++;
                 assertCommandsAreRejected(fixture, hook);

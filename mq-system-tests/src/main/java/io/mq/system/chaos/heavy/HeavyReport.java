@@ -39,7 +39,7 @@ public record HeavyReport(
 
     public String toText() {
         if (isGood()) {
-            return "%d clean rounds with seed %d: %d promises checked, longest bystander delay %d ms"
+            return "%d clean rounds with seed %d: %d acknowledgements checked, longest bystander delay %d ms"
                     .formatted(rounds, seed, promisesChecked, longestStallMillis);
         }
         return """

@@ -54,7 +54,8 @@ final class MessageOperations {
         int count = choices.upTo(Math.min(MESSAGES_MAX, VOLUME_BYTES_MAX / template.getSerializedSize()));
         int publishers = choices.upTo(PUBLISHERS_MAX);
         Topic topic = app.createTopic("", choices.upTo(PARTITIONS_MAX));
-        app.recordStep("%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
+        app.recordStep(
+                "%d messages by %d publishers to %d partitions".formatted(count, publishers, topic.partitions()));
         app.inParallel(publishers, count, choices, (i, own) -> {
             Record message = withOwnKey(template, own);
             if (own.oneIn(2)) {

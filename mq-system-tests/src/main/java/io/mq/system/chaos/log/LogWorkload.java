@@ -322,7 +322,8 @@ public final class LogWorkload implements Workload {
     public void checkAll(Connection connection, Findings findings) {
         check(connection, findings);
         awaitRetention(connection);
-        inParallel(describe(connection), log -> checks.get(log.getPartition()).checkRetained(connection, log, findings));
+        inParallel(
+                describe(connection), log -> checks.get(log.getPartition()).checkRetained(connection, log, findings));
     }
 
     private static List<PartitionDescription> describe(Connection connection) {

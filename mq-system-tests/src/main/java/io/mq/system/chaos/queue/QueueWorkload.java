@@ -134,7 +134,8 @@ public final class QueueWorkload implements Workload {
             if (System.nanoTime() > end) {
                 findings.lost(
                         1,
-                        "too few acks were confirmed within %s; failed calls: %s".formatted(STALL_TIMEOUT, failedCalls));
+                        "too few acks were confirmed within %s; failed calls: %s"
+                                .formatted(STALL_TIMEOUT, failedCalls));
                 return;
             }
             LockSupport.parkNanos(POLL.toNanos());
