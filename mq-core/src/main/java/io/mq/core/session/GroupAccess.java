@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 final class GroupAccess {
 
     /**
-     * A filter scope lists the topics that the author of a group's filter may consume. If the group has no filter, the
-     * scope is removed, but only once it is this old. The delay is needed because a new scope is stored shortly before
-     * its filter.
+     * The minimum age at which an unused filter scope is removed. A filter scope lists the topics that the author of a
+     * group's filter may consume, and is unused if the group has no filter. A new scope briefly looks unused, because
+     * it is stored before its filter.
      */
     private static final Duration UNUSED_SCOPE_AGE = Duration.ofMinutes(5);
 
@@ -54,8 +54,8 @@ final class GroupAccess {
     }
 
     /**
-     * Checks that the group's filter may be applied to the topic. That requires that the filter's author was allowed to
-     * consume the topic when setting the filter. Must be called before the group starts consuming a topic.
+     * Throws if the group has a filter that was set by a user who, at that time, had no permission to consume this
+     * topic. Must be called before the group starts consuming a topic.
      */
     void requireFilterCovers(String group, String topic) {
         Optional<FilterScope> scope = entries.policy().filterScope(group);
@@ -135,14 +135,15 @@ final class GroupAccess {
         if (isNewFilter && !mayFilter) {
             throw refused(Operation.CONSUME, group, "change the filter of group '%s' without consume on its topics");
         }
-        // Changing the settings can discard messages, so it normally needs consume on all of the group's topics. Also
-        // allow a caller who may seek the group, because a seek can discard the same messages.
+        // Changing the settings can discard messages, so it normally needs the consume permission on all of the group's
+        // topics. Also allow a caller who may seek the group, because a seek can discard the same messages.
         boolean maySkipAll = authorizer.allows(Operation.SEEK, Kind.GROUP, group) && seesAll(topics);
         if (!after.equals(before) && !consumesAll && !maySkipAll) {
             throw refused(Operation.CONSUME, group, "change group '%s' without a permission on each of its topics");
         }
-        // Store no scope if the caller merely repeats a filter that is valid for all topics. Applications resend their
-        // settings at each start, and that must not restrict the filter to their own topics.
+        // A filter without a scope may be applied to any topic. If the caller resends such a filter unchanged, do not
+        // add a scope. Applications resend their settings at each start, and that must not restrict the filter to the
+        // topics that they may consume.
         return mayFilter
                 && change.filter().filter(filter -> !filter.isEmpty()).isPresent()
                 && (isNewFilter || entries.policy().filterScope(group).isPresent());

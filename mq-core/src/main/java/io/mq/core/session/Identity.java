@@ -100,9 +100,11 @@ public sealed interface Identity {
     }
 
     /**
-     * A user from an external identity provider. The identity is invalid if its name belongs to a local user with a
-     * password, because the external user could take over that account. Merely withholding the local user's roles would
-     * not prevent this, since rules, tokens and password changes all go by user name.
+     * A user from an external identity provider.
+     *
+     * <p>The identity is invalid if a local user has the same name and has a password. Access rules, tokens and
+     * password changes all identify a user by name, so the external user could otherwise take over the local account,
+     * even without being given its roles.
      */
     record Named(String name, Set<String> roles, Instant end) implements Identity {
 

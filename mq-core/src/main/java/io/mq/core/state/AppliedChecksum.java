@@ -34,8 +34,8 @@ public final class AppliedChecksum implements StatePart {
     private static final int SAMPLE_ENTRIES = 64;
 
     /**
-     * With 512 samples, two replicas can be compared as long as they are fewer than 32,768 entries apart. Sending the
-     * samples takes 8 KiB.
+     * The number of checksum samples that a replica keeps. Two replicas have a sample in common as long as they are
+     * fewer than 32,768 entries apart. Sending all samples to another node takes 8 KiB.
      */
     public static final int SAMPLES_MAX = 512;
 

@@ -216,9 +216,8 @@ public final class Catalog implements StatePart {
     }
 
     private Topic delete(Topic topic) {
-        // Make sure that hasDeleted() returns true for this topic, so that startup removes any files left of it. That
-        // requires nextId to be above the topic's id. Only the catalog shard advances nextId when it creates a topic,
-        // so the other shards do it here.
+        // Raise nextId above the topic's id, so that hasDeleted() returns true and startup removes the topic's leftover
+        // files. The catalog shard already did this when it created the topic, but the other shards did not.
         nextId = Math.max(nextId, topic.id() + 1);
         parts.forEach(part -> part.removeTopic(topic));
         listener.get().topicDeleted(topic);

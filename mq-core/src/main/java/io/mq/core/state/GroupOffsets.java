@@ -120,8 +120,8 @@ public final class GroupOffsets implements StatePart {
         SegmentLog log = logs.require(command.partition());
         GroupOffset.Key key = new GroupOffset.Key(command.group(), command.partition());
         if (find(command.group(), command.partition()).isEmpty()) {
-            // The group has no offset here, so it was deleted after this command was submitted. A generation may exist
-            // only together with an offset, so recreate the offset at the start of the log.
+            // A missing offset means that the group was deleted after this command was submitted. A generation cannot
+            // exist without an offset, so recreate the offset at the start of the log.
             change(new GroupOffset(command.group(), command.partition(), log.start(), "", GroupOffset.NEVER));
         }
         long generation = generations.next(key, command.after());

@@ -176,9 +176,9 @@ public final class Logs implements StatePart {
     private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
-        // First let the queues drop their messages before the requested start offset. Then advance the log as far as
-        // the remaining messages allow. Without the first step, a busy queue would keep leasing messages that are past
-        // retention, and those leases would block retention indefinitely.
+        // Tell the queues to drop the messages before the requested start offset. Otherwise a busy queue would keep
+        // leasing those messages, and the leases would block retention indefinitely. Then advance the start offset, but
+        // not past the first record that is still needed.
         long wanted = Math.min(command.logStart(), log.state().end());
         users.forEach(user -> user.truncated(command.partition(), wanted));
         log.advanceStart(Math.min(wanted, firstNeeded(command.partition())));

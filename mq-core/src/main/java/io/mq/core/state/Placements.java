@@ -7,8 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Saves in checkpoints which shard holds each partition of a multi-shard topic. Nothing is saved until the shard
- * reaches {@link FeatureLevels#SCALE_OUT}, because older versions of mq cannot read this checkpoint table.
+ * Tracks the placement of each multi-shard topic, that is, which shard holds each partition. Placements are saved in
+ * checkpoints only after the shard reaches {@link FeatureLevels#SCALE_OUT}, because older versions of mq cannot read
+ * this checkpoint table.
  */
 public final class Placements implements StatePart {
 

@@ -70,8 +70,8 @@ public final class ShardState implements StateMachine {
                 delayIndexes,
                 producers,
                 logs,
-                // checksum must precede level: at a checkpoint, checksum writes its value into a table that level then
-                // saves.
+                // Keep these two in this order. At a checkpoint, AppliedChecksum writes its value into FeatureLevel's
+                // table, which must happen before FeatureLevel reports that table's changes.
                 checksum,
                 level,
                 access,

@@ -47,9 +47,10 @@ public final class LogPiece {
         try {
             return segment.offsetAtTime(timeMillis) >= 0;
         } catch (CorruptFileException e) {
-            // If the read failed because a rewrite replaced the file, return true, which keeps the segment until the
-            // next retention run. Otherwise the segment is really corrupt. Return false then, so that retention can
-            // still delete it once the next segment's first record is old enough.
+            // An intact segment can look corrupt if a rewrite has just replaced its file. In that case, return true to
+            // keep the segment until the next retention run. For a segment that really is corrupt, return false, so
+            // that the corruption does not block retention. Its age is then judged by the next segment's first record
+            // alone.
             return segment.isReplaced();
         }
     }

@@ -328,8 +328,8 @@ public final class SegmentLog {
         LogSlice slice = readStored(cursor, bytesMax, buffers);
         int largest = slice.largestUncompressedSize();
         boolean mayWait = ReadPool.needsAdmission(largest);
-        // A read of a large batch may have to wait for memory. Discard the batches before the wait and read them again
-        // afterwards, so that the waiting thread does not keep them on the heap.
+        // If the slice has a large batch, admit() may block until memory is available. Drop the slice first and read it
+        // again afterwards, so that a blocked thread does not keep it on the heap.
         slice = mayWait ? LogSlice.EMPTY : slice;
         ReadPool.admit(largest);
         return mayWait ? readStored(cursor, bytesMax, buffers) : slice;

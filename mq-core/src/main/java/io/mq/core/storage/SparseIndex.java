@@ -44,8 +44,8 @@ final class SparseIndex {
     private final Path file;
 
     /**
-     * Where the segment ended when this index was opened: a file position for an offset index, or an offset for a time
-     * index. Entries left in the file from before are stale if their value is at or above this limit.
+     * The end of the segment at the time this index was opened: a file position for an offset index, or an offset for a
+     * time index. Any entry that was already in the file and points to this end or beyond is stale.
      */
     private final long valueLimitAtOpen;
 

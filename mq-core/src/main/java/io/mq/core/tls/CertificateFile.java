@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param keys the private keys
  * @param chainCertificates the certificates from which to build the chain that is presented to peers
- * @param trusted the certificates that can serve as trusted CAs; the same as {@code shown}, except in a PKCS12 file
+ * @param trusted the certificates that can serve as trusted CAs; in a PEM file, the same as {@code chainCertificates}
  */
 record CertificateFile(
         SettingFile file,

@@ -275,8 +275,8 @@ class FilteredReadingTest {
         publish(compression, List.of(BRIEF, BRIEF));
         List<Long> alive = List.of(2L, 4L, 5L, 406L, 407L);
 
-        // Check both before and after a restart. The log remembers only in memory which batches have no TTLs, so expiry
-        // must also work after that information is lost.
+        // Check before and after a restart. The log keeps an in-memory set of the offsets that have no TTL, and a
+        // restart clears that set. Expired messages must be skipped either way.
         for (int start = 0; start < 2; start++) {
             assertSubscriberGets("", alive);
             consume("", 1).awaitOffsets(alive);

@@ -150,8 +150,8 @@ class SeekTest {
     void staleCommitCannotUndoSeek() {
         RecordingSubscriber subscriber = new RecordingSubscriber(0);
         Subscription subscription = fixture.join("g", "c1", "t", subscriber);
-        // Seek once before the loop. Before a group's first seek, the broker accepts a commit even for undelivered
-        // messages. The first round could then proceed before any message was delivered, and would prove nothing.
+        // The loop takes a successful commit as proof that all messages were delivered. But the broker rejects commits
+        // of undelivered messages only after the group's first seek, so seek once before the loop.
         seek("t", OptionalInt.of(0), StartPosition.EARLIEST);
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {

@@ -313,8 +313,8 @@ class QueuesTest extends QueueFixture {
         publish(record("k", "parked"), record("k", "blocked"), record("unread"));
         settle(receive(1), Action.PARK);
 
-        // Let the retention time pass twice. The first time, the messages are copied to the side log. The second time,
-        // those copies have outlived the retention time too.
+        // Let two retention periods pass. After the first, the parked and blocked messages are copied to the side log.
+        // After the second, the copies are past retention too, and must still be kept.
         for (int weeks = 0; weeks < 2; weeks++) {
             long end = fixture.publish(TOPIC, "unread").offset() + 1;
             fixture.passTime(Duration.ofDays(8));

@@ -76,7 +76,7 @@ public final class LogFixture {
         return "%-42s".formatted("record " + number);
     }
 
-    /** Appends numbered records, each in a batch of its own, one millisecond apart, and flushes. */
+    /** Appends numbered records, one per batch and one millisecond apart, and makes them visible to readers. */
     public LogFixture append(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             int number = (int) log.state().end();
@@ -86,7 +86,7 @@ public final class LogFixture {
         return this;
     }
 
-    /** Appends a batch without flushing it. */
+    /** Appends a batch, but does not write it to its segment or make it visible to readers. */
     public void append(long timeMillis, String... payloads) throws IOException {
         RecordBatch batch =
                 RecordBatch.of(Stream.of(payloads).map(Records::record).toList());

@@ -112,8 +112,8 @@ class ScrubberTest {
     }
 
     /**
-     * A step verifies at most one batch more than its budget. The limit on bytes read is higher, because the scanner
-     * reads ahead.
+     * A step may exceed its byte budget by at most one batch. The assertion allows more than that, because it counts
+     * the bytes read from disk, which include the scanner's read-ahead.
      */
     @Test
     void stepReadsNoMoreThanItsBudget() throws IOException {

@@ -329,8 +329,8 @@ class SegmentLogTest {
     }
 
     /**
-     * Files and directories that are already durable must not be fsynced again. Otherwise a checkpoint of 1,000
-     * partitions would need 2,000 fsyncs.
+     * Files and directories that are already durable must not be fsynced again. Fsyncing each partition's directory as
+     * well as its segment would double the number of fsyncs in a checkpoint.
      */
     @Test
     void fsyncSkipsFilesThatAreAlreadyDurable() throws IOException {

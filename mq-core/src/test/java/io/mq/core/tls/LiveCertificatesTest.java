@@ -60,8 +60,8 @@ class LiveCertificatesTest {
     }
 
     /**
-     * Reloads the six-day certificate when its start time is still {@code early} away, and returns the problem reported
-     * at that time. Also checks that the certificate is used once it becomes valid.
+     * Offers the six-day certificate for reloading before it is valid, and returns the problem that is reported, if
+     * any. {@code early} is the time left until it becomes valid. Also checks that it is used from then on.
      */
     private Optional<String> problemWhileEarlyBy(Duration early) {
         LiveCertificates live = serving(ninetyDays);

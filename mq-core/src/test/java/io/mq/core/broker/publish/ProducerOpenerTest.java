@@ -126,8 +126,10 @@ class ProducerOpenerTest {
     }
 
     /**
-     * The producer has epoch 9, but this node's catalog replica has not applied that epoch yet. This looks as if the
-     * catalog had expired the producer. The node must catch up before it decides, because a retry would fence epoch 9.
+     * The other shard rejects the open request, because it already has epoch 9 for the producer. This node's catalog
+     * replica has not applied epoch 9 yet, so the producer seems to have expired from the catalog. The opener would
+     * normally retry with a higher epoch, but here that would fence the active producer. It must therefore wait for the
+     * replica to catch up before it decides whether to retry.
      */
     @Test
     void laggingCatalogReplicaDoesNotFenceCurrentEpoch() {

@@ -171,8 +171,8 @@ class DiskSpaceTest {
             }
         });
         assertThat(refusal.reason()).isEqualTo(Reason.DISK_FULL);
-        // Publishing resumes after two more disk space checks. The broker then assumes that the accepted messages have
-        // been written, and trusts the reported free space again.
+        // The broker subtracts recently accepted bytes from the free space that the disk reports. After two more disk
+        // space checks, it assumes that those bytes are on disk and stops subtracting them, so publishing resumes.
         Awaitility.await()
                 .ignoreExceptions()
                 .until(() -> fixture.publish("t", "again").offset() > 0);

@@ -66,9 +66,9 @@ class MetadataMemoryTest {
     }
 
     /**
-     * Forces an exact measurement of the metadata. The periodic measurement can be too high, because it may count a
-     * concurrent command twice. The broker measures again before it rejects a request, so this method provokes a
-     * rejection.
+     * Makes the broker measure the memory usage of its metadata now. It always does so before it rejects a request for
+     * lack of memory, so this method provokes such a rejection. Tests cannot rely on the periodic measurement, which
+     * may count an in-flight command twice.
      */
     private void measureMetadata() {
         MemoryAccount account = broker.memory().account(Share.METADATA);

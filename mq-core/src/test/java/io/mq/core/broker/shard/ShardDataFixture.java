@@ -49,8 +49,8 @@ public final class ShardDataFixture implements AutoCloseable {
     private static final AtomicLong PROCESSES = new AtomicLong();
 
     /**
-     * The size from which appends are written directly to their segment. Several appends in one group commit can reach
-     * this size together. About a fifth of a {@link Workload}'s appends qualify.
+     * Appends of at least this many bytes are written directly to their segment. Appends to the same partition in one
+     * group commit count together. About a fifth of a {@link Workload}'s appends qualify.
      */
     private static final int PLACED_BYTES_MIN = 300;
 
