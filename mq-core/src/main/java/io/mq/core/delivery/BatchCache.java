@@ -53,9 +53,9 @@ public final class BatchCache {
     private static final int CONCURRENT_BYTES_MAX = 1 << 20;
 
     /**
-     * How many bytes of earlier records to prefetch for a reader that moves backward. Splitting a batch caches 2 MiB,
-     * and that range must reach the reader's offset. This value is only half as large, because the start of the range
-     * is estimated from the average record size.
+     * How far before a backward reader's offset the prefetch starts. The prefetch caches up to 2 MiB from there on,
+     * which must include the reader's offset. Going back only 1 MiB leaves a margin for error, because the start is
+     * estimated from the average record size.
      */
     private static final int BACKWARD_BYTES = 1 << 20;
 
@@ -83,7 +83,10 @@ public final class BatchCache {
     }
 
     private static final class Tier {
-        /** This tier holds pieces that begin less than this many bytes after the requested record. */
+        /**
+         * The tier's upper bound, in bytes after the requested record. A piece goes into the first tier whose bound
+         * lies beyond the start of the piece.
+         */
         final int distance;
 
         final Deque<Piece> oldestFirst = new ArrayDeque<>();
@@ -107,7 +110,8 @@ public final class BatchCache {
     }
 
     /**
-     * Reads into a buffer from {@code buffers}, and returns a piece instead of a large batch.
+     * Reads from the log at the cursor. For a large batch, returns only a piece: a small batch split from it that
+     * contains the cursor's offset. Disk reads use a buffer from {@code buffers}.
      *
      * @param prefersWhole if true, a large batch is returned unsplit when the cursor is at its first record
      */

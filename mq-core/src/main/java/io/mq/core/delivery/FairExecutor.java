@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  */
 public final class FairExecutor implements Executor {
 
-    /** A task of a reader that is {@code backlog} messages behind. Any other task counts as having no backlog. */
+    /**
+     * A read task for a reader that is {@code backlog} messages behind the log end. A plain {@code Runnable} is
+     * scheduled as if its backlog were 0.
+     */
     record CatchUp(long backlog, Runnable task) implements Runnable {
         @Override
         public void run() {

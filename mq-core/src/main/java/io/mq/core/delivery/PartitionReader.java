@@ -47,9 +47,9 @@ final class PartitionReader implements SubscriberAssignment {
     private volatile long position;
 
     /**
-     * The offset at which the last response of batches ended; initially the start offset. The next response declares
-     * this offset as its start, even if the records there were filtered out. Filtering therefore leaves no gap between
-     * responses, and a client can interpret a gap as a seek.
+     * The offset after the last batch that the subscriber accepted; initially the start offset. The next slice reports
+     * this as its {@code fromOffset}, even if the records there were filtered out. Filtering therefore leaves no gap
+     * between responses, and a client can interpret a gap as a seek.
      */
     private long sentUpTo;
 

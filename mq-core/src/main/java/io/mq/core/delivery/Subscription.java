@@ -47,8 +47,8 @@ public final class Subscription {
     private static final int SOCKET_RUN_MESSAGES_MAX = 64;
 
     /**
-     * Up to this number of active subscriptions, a subscription starts sending as soon as it is woken, however far
-     * behind it is. So few subscriptions do not noticeably delay each other.
+     * The node counts as busy above this number of active subscriptions. At or below it, subscriptions do not
+     * noticeably delay each other, so even a lagging one starts sending as soon as it is woken.
      */
     private static final int UNCROWDED_SUBSCRIPTIONS_MAX = 32;
 

@@ -104,8 +104,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     }
 
     /**
-     * Returns the worst-case heap usage for a queue state limit, which is 50% above the limit. Queue groups stop
-     * loading messages at the limit, but the messages that are already loaded need more memory if they fail.
+     * Returns the most heap that the queue state can use: 150% of its configured limit. Queue groups stop loading
+     * messages at the limit, but the state of a loaded message still grows if its delivery fails.
      */
     private static long withOvershoot(long queueStateBytes) {
         return queueStateBytes + queueStateBytes / 2;

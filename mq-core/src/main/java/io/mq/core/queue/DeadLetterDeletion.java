@@ -79,8 +79,8 @@ final class DeadLetterDeletion {
 
     /**
      * Copies the dead letters that a backlog still needs, batch by batch, until none remain or no progress is made. A
-     * copy command can be rejected because retention has just moved its records. That counts as progress, so the loop
-     * continues with the remaining records.
+     * copy command can be rejected because retention has just moved the same records. So even if nothing was copied,
+     * the loop continues as long as the first record to copy has changed.
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);

@@ -184,9 +184,10 @@ final class Dispatcher {
     }
 
     /**
-     * Returns the partitions that have work, in the order in which to serve them. Partitions whose next message is a
-     * suspected poison message come first, ordered by {@code heldMax}, because such a message needs a member that still
-     * holds few messages. The other partitions follow in round-robin order.
+     * Returns the partitions that have work, in the order in which to serve them. A suspected poison message may go
+     * only to a member that holds at most {@code heldMax} messages. Partitions whose next message is such a suspect
+     * therefore come first, ordered by that limit, before the members receive other messages. The other partitions
+     * follow in round-robin order.
      */
     private List<Offer> offers(RetryPolicy retries) {
         long now = context.now();

@@ -92,9 +92,9 @@ public final class LeasedBatch {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<MessageSettlement> dropped = new ArrayList<>();
-        // The total size of the messages that were leased with a recorded size of 0. They were damaged when they
-        // entered the backlog, so they did not count towards the lease's byte limit. Their file may have been restored
-        // since, so the loop applies a byte limit to them.
+        // A message that was damaged when it entered the backlog has a recorded size of 0, so it did not count towards
+        // the lease's byte limit. If its file has been restored since, it is readable and may be large. Add up the real
+        // sizes of such messages, and release the remaining ones once the total exceeds BYTES_MAX.
         long unsizedBytes = 0;
         for (Granted each : share.granted) {
             if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {

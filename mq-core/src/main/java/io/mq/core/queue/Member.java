@@ -28,8 +28,9 @@ abstract class Member {
     }
 
     /**
-     * The credit of a member: the number of messages and bytes that it can accept now. See {@link LeaseDemand} for
-     * {@code held} and {@code isNewBatch}.
+     * The number of messages and bytes that a member can accept now. As in {@link LeaseDemand}, {@code held} is the
+     * number of messages already leased to the member. {@code isNewBatch} is true if the next message starts a new
+     * delivery batch, in which case that message may exceed {@code bytes}.
      */
     record MemberCredit(Member member, int messages, int bytes, int held, boolean isNewBatch) {
         MemberCredit holdingNothing() {

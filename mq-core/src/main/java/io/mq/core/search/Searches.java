@@ -112,7 +112,7 @@ public final class Searches {
                         deadlineNanos));
     }
 
-    /** Completes the waiting tails and rejects new requests. */
+    /** Rejects new requests, and makes the tail requests that are waiting for messages return early. */
     public void drain() {
         isDraining = true;
     }

@@ -34,7 +34,10 @@ public enum CertificateUsers {
             return alternative(certificate, 2);
         }
     },
-    /** The last path segment of the URI name, such as the workload name in a SPIFFE id. */
+    /**
+     * The last path segment of the first subject alternative name of type URI, such as the workload name in a SPIFFE
+     * id.
+     */
     URI {
         @Override
         Optional<String> find(X509Certificate certificate) {
