@@ -179,8 +179,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Returns the batch's size twice, computed once from each of the header's two length fields. The smaller value
-     * comes first. The values differ only if the header is corrupt.
+     * Returns the two batch sizes that the header implies, smaller first: one from the frame's length field, and one
+     * from the records' length field. They differ only if the header is corrupt.
      */
     public static int[] statedSizes(ByteBuffer header) {
         int byFrame = frameSize(header, 0);
@@ -252,8 +252,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Returns whether the producer declared that no record has a time to live. Returns false once {@link #stamp} has
-     * overwritten the declaration.
+     * Returns whether the producer declared that no record has a time to live. The declaration is sent in the leader
+     * epoch field, so this returns false once {@link #stamp} has set the real epoch.
      */
     public boolean declaresNoTtl() {
         return leaderEpoch() == NO_TTL;

@@ -82,7 +82,10 @@ class CompressedBatchValidationTest {
                 .hasMessageContaining("record 2 has 101 bytes, at most 100 are allowed");
     }
 
-    /** The Java ZSTD library decompresses both frames, but libraries for other languages may stop after the first. */
+    /**
+     * A batch must consist of one ZSTD frame. The Java library decompresses concatenated frames, but libraries for
+     * other languages may stop after the first.
+     */
     @Test
     void secondZstdFrameIsRefused() {
         byte[] first = CompressedDamage.region("abc");

@@ -109,8 +109,9 @@ public final class GroupSettings {
     }
 
     /**
-     * Sets the circuit breaker's threshold. A partition pauses when more than this percentage of its last 100 keys have
-     * failed permanently. A value of 100 disables the circuit breaker. Default: 80.
+     * Sets the circuit breaker's threshold. Delivery from a partition pauses when more than this percentage of its last
+     * 100 messages, counted once per key, have failed permanently. A value of 100 disables the circuit breaker.
+     * Default: 80.
      */
     public GroupSettings withBrakePercent(int brakePercent) {
         return new GroupSettings(proto.toBuilder().setBrakePercent(brakePercent));

@@ -272,7 +272,7 @@ public final class Producer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // The remaining messages are about to fail with the exception "closed", so attach the cause to it.
+            // The wait failed. shutDown() now fails the remaining messages, so add the reason to their exception.
             closed.addSuppressed(e);
         }
         shutDown(closed);

@@ -8,8 +8,8 @@ import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 
 /**
- * A consumer that sends invalid commits. It has never received the committed offsets, and it names an assignment
- * generation that does not exist.
+ * A consumer that sends invalid commits. Each commit is for a message that the consumer never received, and names an
+ * assignment generation that does not exist.
  */
 final class InvalidCommits extends PacedNeighbour {
 

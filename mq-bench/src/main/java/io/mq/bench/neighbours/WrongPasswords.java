@@ -21,8 +21,8 @@ final class WrongPasswords extends PacedNeighbour {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The most calls that this client keeps open. The server runs far fewer calls per connection at once, and the rest
-     * wait on this process's heap, so their number must be limited.
+     * The maximum number of unfinished calls. The server allows far fewer concurrent calls per connection, so the
+     * others queue up in this client. Without a limit, they would fill its heap.
      */
     private static final int OPEN_MAX = 5_000;
 

@@ -9,7 +9,10 @@ public final class Json {
 
     private Json() {}
 
-    /** @param results the results in output order; each value is a number, a string without quotes, or a nested map */
+    /**
+     * @param results the results in output order. Each value is a number, a nested map, or a string. Strings are not
+     *     escaped, so they must not contain quotation marks.
+     */
     public static String of(Map<?, ?> results) {
         return results.entrySet().stream()
                 .map(entry -> "\"%s\": %s".formatted(entry.getKey(), value(entry.getValue())))

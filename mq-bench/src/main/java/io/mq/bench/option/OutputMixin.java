@@ -31,7 +31,8 @@ public final class OutputMixin {
     /**
      * Prints the results. Nested maps become objects in JSON, and dotted names in the other formats.
      *
-     * @param results the results in output order; each value is a number, a string without quotes, or a nested map
+     * @param results the results in output order. Each value is a number, a nested map, or a string. Strings are not
+     *     escaped, so they must not contain quotation marks.
      */
     public void print(Map<String, Object> results, PrintStream out) {
         if (isJsonWanted) {

@@ -38,7 +38,7 @@ final class Results {
         return runs.keySet();
     }
 
-    /** @param statistic an index into {@code workload.measure().figures()} */
+    /** @param statistic an index into {@code workload.measure().statisticNames()} */
     double median(Workload workload, String broker, int statistic) {
         return Median.of(runs.get(workload).get(broker).stream()
                 .map(results -> results.get(statistic))

@@ -39,8 +39,7 @@ final class Tuning {
     }
 
     /**
-     * Returns the brokers that mq is compared with, in the order of the result columns. Their settings include the
-     * overrides.
+     * Returns the brokers that mq is compared with, configured with these options, in the order of the result columns.
      */
     List<Peer> peers() {
         return List.of(

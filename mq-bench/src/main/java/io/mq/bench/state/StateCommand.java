@@ -86,8 +86,8 @@ abstract class StateCommand implements Callable<Integer> {
 
     private static Map<String, Object> empty(RestartableServer server) throws IOException {
         Map<String, Object> results = new LinkedHashMap<>();
-        // Time a restart of the empty node, to compare the restart of the filled node with. The very first start is
-        // unsuitable for that comparison, because it does extra work.
+        // Time a restart of the empty node as the baseline for the restart of the filled node. The node's first start
+        // would be a poor baseline, because it does extra work.
         results.put("restart_s", server.restart());
         try (MqClient client = server.endpoint().client()) {
             client.admin().createTopic(TOPIC, 1).join();

@@ -76,8 +76,8 @@ class ClosedLoopTest {
 
         double rate = stream().run(this::isEnough);
 
-        // Expect only half of the responses in the rate. The loop does not count the response that opened the stream,
-        // or responses that arrived after the measurement.
+        // Base the lower bound on only half of ENOUGH, because the loop counts fewer responses than the server sends.
+        // It ignores the response that opened the stream, and responses that arrived after the measurement.
         double secondsAtTheMost = (System.nanoTime() - start) / 1e9;
         assertThat(rate).isBetween(ENOUGH / 2 / secondsAtTheMost, Double.MAX_VALUE);
         assertThat(service.ended.get()).isEqualTo(1);

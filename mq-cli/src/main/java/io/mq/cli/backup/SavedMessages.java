@@ -34,7 +34,10 @@ final class SavedMessages {
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
-    /** The partitions whose kept messages (see the class comment) have yet to be read, each with its end offset. */
+    /**
+     * The end offset of each partition whose kept messages have not been read yet. Kept messages are copies of
+     * unsettled messages that retention has deleted from the log.
+     */
     private final Map<Integer, Long> pendingKeptReads = new LinkedHashMap<>();
 
     private long saved;

@@ -31,8 +31,8 @@ final class DrainWatch {
     private String shown = "";
 
     /**
-     * The worker's idle time at the last check at which the queue could still make progress. The current idle time
-     * minus this value is how long the queue has been stalled by the circuit breaker.
+     * How long the worker had already been idle when the circuit breaker stalled the queue. This is subtracted from the
+     * current idle time to get the length of the stall. While the queue is not stalled, every check updates it.
      */
     private Duration idleAtLastProgress = Duration.ZERO;
 

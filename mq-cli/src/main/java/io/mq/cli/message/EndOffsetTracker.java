@@ -42,7 +42,10 @@ final class EndOffsetTracker {
         return ends.isEmpty();
     }
 
-    /** Records a received message and returns whether its offset is below the partition's initial end offset. */
+    /**
+     * Records that a message was received. Returns true if the message existed when the consumer started and its
+     * partition was not already finished.
+     */
     boolean admits(int partition, long offset) {
         long end = ends.getOrDefault(partition, 0L);
         next.put(partition, offset + 1);

@@ -126,8 +126,8 @@ public final class QueueReader {
     }
 
     /**
-     * Closes the worker, and returns the exception that releases the current message when it is thrown. The worker is
-     * closed first so that the server does not redeliver the released message to it.
+     * Closes the worker and returns an exception, which the caller throws to release the current message. Closing comes
+     * first so that the server does not redeliver that message to this worker.
      */
     private SettleException closeAndRelease() {
         opened.join().close(WORK_MAX);

@@ -26,8 +26,8 @@ public final class Grpc {
         }
         Json metadata = Json.empty();
         error.metadata().forEach(metadata::with);
-        // Pass no names for spelling suggestions. Commands look up the topic over REST before they use gRPC, so a
-        // mistyped name has already been reported.
+        // The list of existing names is empty because no spelling suggestion is needed here. Commands look up the topic
+        // over REST before they use gRPC, so a mistyped name has already been reported.
         return ErrorMessages.forReason(error.reason(), metadata, kind -> List.of())
                 .map(message -> error.isOutcomeUnknown() ? message + " (the request may have taken effect)" : message)
                 .orElse(text);
