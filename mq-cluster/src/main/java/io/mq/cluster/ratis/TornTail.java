@@ -24,8 +24,8 @@ final class TornTail {
     private static final int SECTOR_BYTES = 512;
 
     /**
-     * The number of trailing zero bytes to allow for in a checksum. Such bytes look like preallocated space, so a frame
-     * may end this far after the file's last non-zero byte.
+     * A valid frame's checksum may happen to end in zero bytes, which look like preallocated space. The search for the
+     * frame's end therefore extends this many bytes past the file's last non-zero byte.
      */
     private static final int ZEROS_OF_A_CHECKSUM_MAX = 3;
 

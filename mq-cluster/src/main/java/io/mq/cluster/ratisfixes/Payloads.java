@@ -24,8 +24,8 @@ public final class Payloads {
     public static final int BYTES_MIN = 64 << 10;
 
     /**
-     * The largest payload that is stored separately. With its padding, such an entry fits Ratis's limits under any
-     * configuration.
+     * The largest payload that is stored separately. A log entry with a payload of this size, plus padding, stays
+     * within Ratis's entry size limits, however mq is configured.
      */
     public static final int BYTES_MAX = 3 << 20;
 

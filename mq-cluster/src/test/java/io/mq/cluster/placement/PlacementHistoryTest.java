@@ -166,7 +166,10 @@ class PlacementHistoryTest {
         return reached;
     }
 
-    /** Assigns a shard by a depth-first search for a chain of moves that ends at the given node. */
+    /**
+     * Gives the shard a leader, such that only node {@code end} leads one more shard than before. Uses a depth-first
+     * search to move other shards' leaders as needed. Returns false if that is impossible.
+     */
     private boolean place(ShardReplicas shard, String end, Map<String, List<ShardReplicas>> led, Set<String> tried) {
         for (String node : shard.nodes()) {
             if (!isEligible(node) || !tried.add(node)) {

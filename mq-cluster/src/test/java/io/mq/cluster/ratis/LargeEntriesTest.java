@@ -166,8 +166,8 @@ class LargeEntriesTest {
     }
 
     /**
-     * After a restart, the log index of a large-entry file is unknown. The file is therefore kept until the log is
-     * purged beyond its last index at the restart, which is 10 here.
+     * After a restart, the node does not know which log entry a large-entry file belongs to. It keeps the file until
+     * all entries that existed at the restart are purged. Here, the last of those is entry 10.
      */
     @Test
     void fileFoundAtStartupIsDeletedOnceAllEarlierEntriesArePurged() throws IOException {

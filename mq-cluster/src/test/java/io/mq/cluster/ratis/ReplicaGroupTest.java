@@ -219,7 +219,7 @@ class ReplicaGroupTest {
     @Test
     void idleFollowerPurgesCheckpointedEntries() throws IOException {
         Replica leader = group.leader();
-        // Keep the entries below the threshold of the payload log, so that they fill the Ratis segment files.
+        // Use payloads below Payloads.BYTES_MIN, so that they are stored in the Ratis segment files and fill them.
         for (int i = 0; i < 70; i++) {
             submit(leader, i + "x".repeat(60_000));
         }

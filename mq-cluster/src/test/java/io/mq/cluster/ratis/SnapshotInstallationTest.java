@@ -50,7 +50,7 @@ class SnapshotInstallationTest {
         Replica away = group.othersThan(leader).get(0);
         other = group.othersThan(leader).get(1);
         group.stop(away);
-        // Keep the entries below the threshold of the payload log, so that they fill the Ratis segment files.
+        // Use payloads below Payloads.BYTES_MIN, so that they are stored in the Ratis segment files and fill them.
         for (int i = 0; i < 70; i++) {
             submit(i + "x".repeat(60_000));
         }

@@ -41,8 +41,8 @@ final class RedriveJob {
     private long intervalNanos = 1;
 
     /**
-     * The rate limiter has spent the time up to this instant. Each full {@code intervalNanos} that has passed since
-     * then allows one more message to be redriven.
+     * The time from which the rate limiter counts. Each full {@code intervalNanos} since this time allows one more
+     * message to be redriven. Redriving messages moves this time forward.
      */
     private long usedUntilNanos;
 

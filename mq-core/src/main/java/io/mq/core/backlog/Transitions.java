@@ -154,8 +154,8 @@ final class Transitions {
     private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
-        // Store the reason for a retry only while less than an eighth of the limit is used. This leaves space for the
-        // more important reasons for permanent failures.
+        // If the message will be retried, store its failure reason only while the stored reasons use less than an
+        // eighth of the limit. The rest is reserved for permanent failures, whose reasons matter more.
         boolean reasonFits = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
         slots.setAttributes(slot, slot.attributes().failed(cause, reasonFits ? reason : ""));
         return status.deliveryState();

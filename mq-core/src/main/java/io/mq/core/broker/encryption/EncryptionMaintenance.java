@@ -75,7 +75,7 @@ public final class EncryptionMaintenance {
     }
 
     /**
-     * Returns whether key rotation is complete: all shards use the wanted master key, and all topic keys are wrapped by
+     * Returns whether key rotation is complete: all shards use the target master key, and all topic keys are wrapped by
      * it.
      */
     public boolean isRotationComplete() {

@@ -126,9 +126,9 @@ public final class GroupConfigurer {
             String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
         limiter.requireValidName(group);
         Shard catalog = shards.catalog();
-        // Read the group's offsets (hasBegun) first and its settings second. The order matters if another request is
-        // creating this group as a queue group, which stores the settings first and the offsets second. In the opposite
-        // order, this code could see offsets but no settings, and would mistake the group for a log group.
+        // Read the group's offsets (hasOffsetsOrMembers) first and its settings second. The order matters if another
+        // request is creating this group as a queue group, which stores the settings first and the offsets second. In
+        // the opposite order, this code could see offsets but no settings, and would mistake the group for a log group.
         return shards.caughtUp()
                 .thenApply(done -> hasOffsetsOrMembers(group))
                 .thenCompose(

@@ -99,7 +99,7 @@ public final class MetadataMemory {
      * the command completes.
      *
      * @return the bytes reserved; 0 for a command that adds nothing, which is always admitted
-     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the share is exhausted
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the metadata budget is exhausted
      */
     long admit(ShardState shard, Command<?> command) {
         long producerBytes = producerGrowth(shard, command);

@@ -22,8 +22,8 @@ public final class Shards {
     private final boolean isReplicated;
 
     /**
-     * Caches the result of {@code spreadsReaders()} once it is true. The result depends on the shards' feature levels,
-     * and must not change back when a snapshot installation temporarily resets a level.
+     * Caches the result of {@code distributesCoordinators()} once it is true. The result depends on the shards' feature
+     * levels, and must not change back when a snapshot installation temporarily resets a level.
      */
     private volatile boolean distributesCoordinators;
 
