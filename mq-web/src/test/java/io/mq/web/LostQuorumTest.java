@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LostQuorumTest {
 
-    /** There are more of these than the fixture has worker threads. */
+    /** The documented limit, which is far above the number of worker threads. */
+    private static final int WAITING_MAX = 512;
+
     private static final List<String> CONSISTENT_READS = List.of(
             "topics",
             "topics/t",
@@ -43,18 +46,21 @@ class LostQuorumTest {
     }
 
     @Test
-    void consistentReadsWaitWithoutThreadsAndThenFail(@TempDir Path directory) throws Exception {
+    void consistentReadsWaitWithoutThreadsUpToALimit(@TempDir Path directory) throws Exception {
         try (WebFixture node = new WebFixture(directory, Leadership.ALONE)) {
             assertThat(get(node, "topics").status()).isEqualTo(200);
-            CompletableFuture<Void> quorum = node.loseQuorum();
+            CompletableFuture<Boolean> quorum = node.loseQuorum();
 
-            List<Future<Answer>> answers = CONSISTENT_READS.stream()
+            List<Future<Answer>> answers = IntStream.range(0, WAITING_MAX)
+                    .mapToObj(i -> CONSISTENT_READS.get(i % CONSISTENT_READS.size()))
                     .map(path -> clients.submit(() -> get(node, path)))
                     .toList();
 
-            // If a waiting read held a thread, the last reads could start only after the first ones had timed out.
             await().atMost(Duration.ofMinutes(1)).until(() -> quorum.getNumberOfDependents() == answers.size());
-            assertThat(answers).noneMatch(Future::isDone);
+            assertThat(get(node, "node").status()).isEqualTo(200);
+            assertThat(get(node, "topics").body()).contains("http-consistent-reads");
+
+            quorum.complete(false);
             for (Future<Answer> answer : answers) {
                 assertThat(answer.get().status()).isEqualTo(503);
                 assertThat(answer.get().body()).contains("NOT_LEADER");

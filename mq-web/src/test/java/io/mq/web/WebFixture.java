@@ -82,7 +82,7 @@ public final class WebFixture implements AutoCloseable {
     private final ExecutorService workers = DeferredCompletion.workers(WORKERS, 4);
     private final HttpServer server = new HttpServer();
     private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
-    private volatile CompletableFuture<Void> quorum = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Boolean> quorum = CompletableFuture.completedFuture(true);
 
     public WebFixture(Path directory, Leadership leadership) throws IOException {
         this(directory, leadership, "off");
@@ -186,8 +186,8 @@ public final class WebFixture implements AutoCloseable {
         private WebFixture fixture;
 
         @Override
-        protected CompletableFuture<Void> caughtUp() {
-            return fixture.quorum;
+        protected CompletableFuture<Boolean> catchUp() {
+            return super.catchUp().thenCompose(isCaughtUp -> fixture.quorum);
         }
     }
 
@@ -248,8 +248,8 @@ public final class WebFixture implements AutoCloseable {
         return new WebFixture(directory, leadership);
     }
 
-    /** Makes consistent reads wait for the returned future. */
-    CompletableFuture<Void> loseQuorum() {
+    /** Makes consistent reads wait for the returned future. Completing it with false simulates their timeout. */
+    CompletableFuture<Boolean> loseQuorum() {
         quorum = new CompletableFuture<>();
         return quorum;
     }

@@ -2,10 +2,12 @@ package io.mq.web.resource;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.error.BrokerException;
+import io.mq.web.transport.HttpLimit;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -20,6 +22,11 @@ public class ReadBarrier {
     /** Long enough for an election. */
     private static final long TIMEOUT_SECONDS = 5;
 
+    /** The container uses about 30 KiB for each waiting request, so they use up to 15 MiB together. */
+    private static final int WAITING_MAX = 512;
+
+    private static final Semaphore WAITING = new Semaphore(WAITING_MAX);
+
     @Inject
     private Broker broker;
 
@@ -33,8 +40,11 @@ public class ReadBarrier {
 
     /** Like {@link #read}, for a read that is itself asynchronous. */
     <T> CompletionStage<T> readAsync(Supplier<CompletionStage<T>> read) {
-        CompletableFuture<Boolean> outcome =
-                caughtUp().thenApply(done -> true).completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture<Boolean> outcome = catchUp();
+        if (!WAITING.tryAcquire()) {
+            throw HttpLimit.CONSISTENT_READS.refusal(WAITING_MAX);
+        }
+        var unused = outcome.whenComplete((isCaughtUp, failure) -> WAITING.release());
         return responder.after(outcome).thenCompose(isCaughtUp -> {
             if (!isCaughtUp) {
                 throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
@@ -43,8 +53,8 @@ public class ReadBarrier {
         });
     }
 
-    /** Tests override this method to simulate a lost quorum. */
-    protected CompletableFuture<Void> caughtUp() {
-        return broker.caughtUp();
+    /** Completes with false if this node does not catch up in time. Tests override it to simulate a lost quorum. */
+    protected CompletableFuture<Boolean> catchUp() {
+        return broker.caughtUp().thenApply(done -> true).completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** The HTTP limits that are not shares of the memory budget. */
-enum HttpLimit {
+public enum HttpLimit {
     CONNECTIONS(
             "http-connections", "HTTP connections are open", "reuse or close connections, or raise the heap (-Xmx)"),
     LONG_POLLS(
@@ -17,6 +17,7 @@ enum HttpLimit {
             "http-headers",
             "bytes may be used for the URLs and headers of open requests",
             "try again later, or raise the heap (-Xmx)"),
+    CONSISTENT_READS("http-consistent-reads", "REST reads are waiting for the cluster", "try again later"),
     SERIAL_REQUESTS("http-serial-requests", "requests for this resource are waiting", "try again later");
 
     private final String label;
@@ -29,7 +30,7 @@ enum HttpLimit {
         this.advice = advice;
     }
 
-    BrokerException refusal(long max) {
+    public BrokerException refusal(long max) {
         return BrokerException.of(
                         Reason.BROKER_BUSY,
                         "%d %s at this node, which is the limit '%s'; %s".formatted(max, counted, label, advice),
