@@ -100,8 +100,8 @@ class DeadlineTest {
             server.publish("t", "y");
 
             await().until(() -> server.broker().status().subscriptions() == 0);
-            // Check only that the group has no members. The group itself remains if it stored its start offsets in
-            // time.
+            // Check only that no members remain. The group itself may exist, if it stored its start offsets before the
+            // calls were cancelled.
             assertThat(server.broker().groups().names())
                     .allSatisfy(group -> assertThat(
                                     server.broker().groups().describe(group).members())

@@ -93,8 +93,9 @@ class FullSocketTest {
      * detects the close by retrying until Netty accepts a new stream.
      */
     private void awaitClosedStream() {
-        // The client cannot see whether a call is accepted, because reading would drain the socket. Observe the server
-        // instead: with the memory budget full, each call that Netty accepts increments the budget's refusal count.
+        // The client cannot read the server's response, because reading would drain the socket. Observe the server
+        // instead. Fill the memory budget, so that mq refuses every call that gets past Netty's stream limit. A refusal
+        // then proves that Netty accepted a new stream.
         MemoryAccount connections = server.broker().memory().account(Share.CONNECTIONS);
         connections.charge(connections.limit());
         await().pollInterval(Duration.ofMillis(200)).until(() -> {

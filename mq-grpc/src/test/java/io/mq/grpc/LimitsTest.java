@@ -308,8 +308,9 @@ class LimitsTest {
         for (int i = 0; i < 12; i++) {
             calls.add(server.futures().publish(request));
         }
-        // Wait until the state is stable. Two calls fit in half of the journal's 1 MiB budget. Up to five more wait,
-        // fully received, in the 1 MiB request budget. All other calls have been rejected.
+        // Wait until every call is in one of three states. Two are in the journal, where they may use half of its 1 MiB
+        // budget. Up to five have been fully received and are waiting, which is as many as the 1 MiB request budget
+        // holds. The rest have been rejected.
         await().during(Duration.ofMillis(300)).until(() -> {
             long open = calls.stream().filter(call -> !call.isDone()).count();
             return open <= 7 && requests.used() == (open - 2) * request.getSerializedSize();

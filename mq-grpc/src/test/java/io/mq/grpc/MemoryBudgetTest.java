@@ -84,8 +84,8 @@ class MemoryBudgetTest {
             client.ping();
             client.awaitPong();
 
-            // Each stream buffers less than gRPC's ready threshold of 32 KiB, but all streams together exceed the
-            // memory share.
+            // Each stream buffers less than gRPC's ready threshold of 32 KiB, but together the streams exceed the
+            // budget for unsent responses.
             server.fill("t", 25, 1000);
 
             await().until(() -> buffers.used() > buffers.limit() / 4);

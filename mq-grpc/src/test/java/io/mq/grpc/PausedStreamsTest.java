@@ -86,7 +86,7 @@ class PausedStreamsTest {
     void windowShrinksWhileTheShareIsHalfFull() throws Exception {
         PublishStreamClient stream = open();
         requests.charge(requests.limit() / 2);
-        // Use up the window that the stream started with.
+        // Use up the stream's initial HTTP/2 receive window, so that the smaller window takes effect.
         for (int i = 0; i < 60; i++) {
             send(stream, 1);
             assertWritten(stream, 1);

@@ -37,7 +37,7 @@ final class ApplicationServer {
         this.runtime = runtime;
     }
 
-    /** Boots Payara Micro without an application, because deploying an EAR during the boot crashes it. */
+    /** Boots Payara Micro without an application, because Payara crashes if an EAR is deployed during the boot. */
     static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
             throws IOException, StartupFailedException {
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked()));

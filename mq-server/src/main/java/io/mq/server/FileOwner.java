@@ -19,8 +19,8 @@ record FileOwner(Optional<UserPrincipal> user) {
     private static final String ROOT = "root";
 
     /**
-     * Assumes that the node runs as the owner of the data directory. If the directory does not exist, uses the owner of
-     * its nearest existing ancestor.
+     * Determines the OS user who runs the node, which is assumed to be the owner of the data directory. If that
+     * directory does not exist, uses the owner of its nearest existing ancestor.
      */
     static FileOwner of(Path dataDirectory) throws IOException {
         if (!ROOT.equals(System.getProperty("user.name"))) {

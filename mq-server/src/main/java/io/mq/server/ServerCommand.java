@@ -93,7 +93,10 @@ public final class ServerCommand implements Callable<Integer> {
         return command;
     }
 
-    /** Prints a usage error and any similar options on one line, because the full usage text is several pages long. */
+    /**
+     * Prints a usage error on one line, with suggestions for a mistyped argument. Omits the usage text, which is
+     * several pages long.
+     */
     private static int printUsageError(ParameterException e, String[] args) {
         List<String> suggestions =
                 e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();

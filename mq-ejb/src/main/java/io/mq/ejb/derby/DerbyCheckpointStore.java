@@ -108,7 +108,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // A checkpoint table has the type parameters of its state table.
+    @SuppressWarnings("unchecked") // A CheckpointTable has the same key and value types as its StateTable.
     public <K, V> void scan(StateTable<K, V> wanted, BiConsumer<K, V> visitor) throws IOException {
         if (!exists()) {
             return;

@@ -39,8 +39,10 @@ final class DerbyIntegrity {
     private static final String BAD_CHECKSUM = "XSDG2";
 
     /**
-     * @param pages the number of used pages plus free pages. It excludes preallocated pages and allocation pages, in
-     *     which Derby tracks the file's space.
+     * The file of one table or index.
+     *
+     * @param pages the number of used and free pages. This excludes Derby's allocation pages, which track the file's
+     *     space, and pages that are only preallocated.
      */
     private record Container(Path file, int pageBytes, long pages) {}
 

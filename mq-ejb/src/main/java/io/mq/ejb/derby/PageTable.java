@@ -24,7 +24,7 @@ final class PageTable extends CheckpointTable<PageKey, ByteBuffer> {
     }
 
     @Override
-    @SuppressWarnings("ByteBufferBackingArray") // Every page wraps a whole array.
+    @SuppressWarnings("ByteBufferBackingArray") // A page buffer always spans its whole backing array.
     void putValue(Parameters parameters, ByteBuffer page) throws SQLException {
         parameters.add(page.array());
     }

@@ -79,9 +79,10 @@ final class ProviderKeys implements Closeable {
     }
 
     /**
+     * Starts polling the provider for its keys.
+     *
      * @param timeout the timeout for one response from the provider
-     * @param reloadInterval the rate limit for the reloads that tokens with unknown keys trigger: at most two loads per
-     *     interval
+     * @param reloadInterval limits how often tokens with unknown keys can trigger a reload: at most twice per interval
      */
     static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
         try {
@@ -128,8 +129,8 @@ final class ProviderKeys implements Closeable {
             load(JWKSetCacheRefreshEvaluator.forceRefresh());
             takeWaiting().forEach(caller -> caller.complete(keys));
         } catch (RateLimitReachedException e) {
-            // The load was rate-limited, so retry later instead of failing. Otherwise invalid tokens could use up the
-            // rate limit and get a valid token rejected.
+            // Retry later instead of failing the waiting calls. Otherwise invalid tokens could exhaust the rate limit
+            // on reloads, and a valid token signed with a new key would be rejected.
             var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (KeySourceException | RuntimeException e) {
             BrokerException refusal =

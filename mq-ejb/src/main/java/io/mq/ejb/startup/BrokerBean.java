@@ -159,7 +159,7 @@ public class BrokerBean {
      * Returns an authenticator that uses the container's identity stores. Passwords are checked on an mq thread, which
      * has no access to JNDI and CDI. The stores are therefore called through a contextual proxy, which provides both.
      */
-    @SuppressWarnings("BanJNDI") // The name is constant. Injection would start the service even without stores.
+    @SuppressWarnings("BanJNDI") // The JNDI name is constant. Injecting ContextService would start it even if unused.
     private ExternalUsers containerUsers() {
         // Look for an IdentityStore rather than an IdentityStoreHandler, because the container always provides a
         // handler.

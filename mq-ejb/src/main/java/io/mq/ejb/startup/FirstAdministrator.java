@@ -52,7 +52,8 @@ final class FirstAdministrator {
     /**
      * Creates the administrator asynchronously, retrying until the broker accepts the command.
      *
-     * @param given the configured file, which is never deleted and applies only while no user exists
+     * @param given the administrator file named in the settings. It is used only if the data directory has no such file
+     *     and no user exists. It is never deleted.
      * @throws StartupException if the file cannot be read
      */
     static void create(Broker broker, Optional<Path> given) {
@@ -91,9 +92,11 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates the administrator and then deletes the administrator file. Skips the creation if the file was already
-     * applied, which is the case if the stored user's origin equals the file's id. This node's state may be stale, so
-     * the state machine repeats that check.
+     * Creates the administrator, and then deletes the file that {@code mq secure} wrote.
+     *
+     * <p>A file must not be applied twice. Each file therefore has a random id, which is stored with the user as
+     * {@code origin}. If the user already exists with this id, the creation is skipped. The state machine repeats this
+     * check, because this node's copy of the users may be stale.
      */
     private void create() {
         boolean isDone = broker.accessEntries()

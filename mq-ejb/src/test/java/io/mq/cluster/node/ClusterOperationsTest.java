@@ -228,7 +228,7 @@ class ClusterOperationsTest {
     @Test
     void leaderOutsideTheViewIsStillUsedWhileItSendsHeartbeats() throws IOException {
         String leader = leader();
-        // Choose a follower other than n1, so that the coordinator n1 still sees all nodes.
+        // Do not choose n1. It is the cluster coordinator, and must keep seeing all nodes.
         String follower = leader.equals("n3") ? "n2" : "n3";
         ClusterNode clusterNode = cluster.node(follower).clusterNode();
         long term = shardAt(follower).term();

@@ -52,8 +52,8 @@ class DivergedReplicaTest {
             cluster.start("n3", directory.resolve("n3"));
             cluster.publish("after");
 
-            // Wait until n3 reports that it has diverged before reading the index. While a healthy replica lags, no
-            // checksum has a majority, and the mismatch may be reported at a different index.
+            // The mismatch index is stable only once n3 reports that it has diverged, so wait for that report. Until
+            // both healthy replicas have caught up, no checksum has a majority, and the index may still change.
             awaitBarred(cluster, "the replica of shard 0 has diverged");
             assertThat(statistics(cluster, "n3").mismatchIndex()).isPositive();
             String problem = "the replica of shard 0 has diverged: at index %d,"
@@ -67,8 +67,9 @@ class DivergedReplicaTest {
             long term = statistics(cluster, "n1").term();
             String peer = PropertiesFile.read(new NioDisk(), directory.resolve("n3/cluster.properties"))
                     .getProperty("peer-id");
-            // Force leadership onto the diverged replica, and retry only while the term is unchanged. The request can
-            // fail although the transfer happened, if the replica steps down before the old leader hears from it.
+            // Transfer leadership to the diverged replica. The request can report a failure even though the transfer
+            // happened, because the replica may step down before the old leader hears from it. A new term shows that
+            // leadership has changed, so retry only while the term is the same.
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 if (statistics(cluster, "n1").term() == term) {
                     cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.HandOver("0", peer));

@@ -47,7 +47,7 @@ class StalledReplicaTest {
         }
     }
 
-    /** Returns the first node, which has the faulty disk. */
+    /** Starts three nodes, and returns the broker of n1, which has the faulty disk. */
     private Broker startThree(LocalCluster cluster) {
         cluster.start("n1", directory.resolve("n1"), new HangingDisk());
         cluster.start("n2", directory.resolve("n2"));

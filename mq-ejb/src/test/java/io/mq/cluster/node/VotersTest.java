@@ -56,8 +56,8 @@ class VotersTest {
     }
 
     /**
-     * Waits until each shard has three voters, and all other nodes are its observers. The voters must also be balanced:
-     * no node votes in two more shards than another node.
+     * Waits until each shard has three voters, with the remaining nodes as observers. The voters must also be balanced:
+     * the number of shards in which a node votes may differ by at most one between nodes.
      */
     private void awaitVoters(List<String> nodes) {
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {

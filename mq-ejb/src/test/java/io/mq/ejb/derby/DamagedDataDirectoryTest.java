@@ -62,14 +62,14 @@ class DamagedDataDirectoryTest {
                     .publish(new PublishRequest(
                             TOPIC, OptionalInt.empty(), ShardDataFixture.record("m"), false, Optional.empty()))
                     .join();
-            // Add enough rows for the index to have more than its root page. Derby reads the root page to plan any
-            // query, so it would notice damage there without mq's check.
+            // Add enough users for the index to span several pages. Damage to the root page would not test mq's own
+            // check, because Derby reads that page to plan every query and would find the damage itself.
             for (int i = 0; i < 100; i++) {
                 User user = new User("indexed".repeat(8) + i, Optional.empty(), Set.of(), "");
                 broker.accessEntries().put(user.toEntry(), Expected.NOTHING).join();
             }
         }
-        // Start once more, so that these commands are no longer in the journal but only in the database.
+        // Restart the broker, so that the changes above are only in the database and no longer in the journal.
         open(intact).close();
     }
 

@@ -166,8 +166,9 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     /**
-     * A listener that buffers a call's events during authentication, and replays them once the handler has started. It
-     * requests no messages itself. It must still buffer messages, because the handler may request them while it starts.
+     * A listener that buffers a call's events during authentication, and replays them once the handler has started. The
+     * events can include messages, although this listener requests none, because the handler may request messages
+     * before it has finished starting.
      */
     private static final class PendingCall<Q> extends Listener<Q> {
 

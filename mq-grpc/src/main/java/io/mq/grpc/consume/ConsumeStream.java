@@ -222,9 +222,9 @@ public final class ConsumeStream implements ConsumeCall.Mode {
             if (group.isEmpty()) {
                 throw invalid("commit", "requires a consumer_group, but this stream was opened without one");
             }
-            // Reject a commit for messages that this stream has not sent. Per-shard streams are an exception: after a
-            // reconnect, the consumer may commit messages that it received on its previous stream. So check a per-shard
-            // stream only if it is delivering this partition in the commit's generation.
+            // Reject a commit for messages that this stream has not sent. A per-shard stream (one opened directly to a
+            // shard's leader) is checked only if it is delivering the partition in the commit's generation. The reason
+            // is that its consumer may have reconnected, and be committing messages from its previous stream.
             if (!(source instanceof ShardMessageSource)
                     || owned.has(new OwnedKey(commit.getTopic(), commit.getPartition()), commit.getGeneration())) {
                 owned.requireSent(commit);

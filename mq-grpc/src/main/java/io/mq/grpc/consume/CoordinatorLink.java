@@ -114,8 +114,8 @@ final class CoordinatorLink {
         // have reconnected through another node, and this stale proxy member must not fence it.
         ConsumeInit.Builder again =
                 init.toBuilder().setRejoin(Rejoin.newBuilder().addAllHeld(held).setYields(true));
-        // A consumer without a group has already applied its start position. Clear that position, so that partitions
-        // created since then are read from their oldest message.
+        // For a consumer without a group, the start position applies only to the first join. Omit it from the rejoin,
+        // so that partitions created since then are read from their oldest message.
         return init.getConsumerGroup().isEmpty() && !held.isEmpty()
                 ? again.clearStart().build()
                 : again.build();

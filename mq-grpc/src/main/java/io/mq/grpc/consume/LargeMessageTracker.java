@@ -35,9 +35,7 @@ public final class LargeMessageTracker {
     /** A later large message, sent before the client could react to {@link #suspect}. */
     private Sent next;
 
-    /**
-     * Whether {@link #suspect} has been fully written to the socket. {@code takenNanos} holds the time of that write.
-     */
+    /** Whether {@link #suspect} has been fully written to the socket. If so, {@code writtenNanos} records when. */
     private boolean isWritten;
 
     private long writtenNanos;

@@ -67,7 +67,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
         /** The next offset to send. Written by the delivery threads. */
         private volatile long position;
 
-        /** This member's position in the partition, as last known to the current coordinator. */
+        /** The position in this partition that the current coordinator last assigned or was last sent. */
         private long reported;
 
         private boolean isConfirmed;

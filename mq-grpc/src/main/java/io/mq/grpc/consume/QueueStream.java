@@ -40,12 +40,15 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
 
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
-    /** The number of settlements in progress. Each request counts as one more, so empty requests are limited too. */
+    /**
+     * The number of settlements in progress, plus one for each settle request in progress. Counting the requests
+     * ensures that empty requests also count towards the limit.
+     */
     private int settling;
 
     /**
-     * The number of settlements whose responses may still be in the send buffer. As in {@link #settling}, each request
-     * counts as one more.
+     * The number of settlements whose responses may still be in the send buffer, plus one for each request that carried
+     * them, as in {@link #settling}.
      */
     private int unread;
 

@@ -10,11 +10,12 @@ import java.util.function.BooleanSupplier;
  */
 public final class FrameSize {
 
-    /** The initial size, which is already large enough to deliver small messages efficiently. */
+    /** The initial limit on the response size. It is large enough to deliver small messages efficiently. */
     public static final int MIN = 64 << 10;
 
     /**
-     * The largest size. Larger responses would not increase throughput, and would delay other calls on the connection.
+     * The highest limit on the response size. Larger responses would not increase throughput, and would delay other
+     * calls on the connection.
      */
     public static final int MAX = 1 << 20;
 
@@ -40,7 +41,7 @@ public final class FrameSize {
         }
     }
 
-    /** Doubles the size. Called when the send buffer has drained. */
+    /** Doubles the limit on the response size, up to the maximum. Called when the send buffer has drained. */
     public void drained() {
         size = Math.min(MAX, size * 2);
     }

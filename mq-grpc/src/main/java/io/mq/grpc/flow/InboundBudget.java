@@ -78,8 +78,9 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
         return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
             @Override
             public void onHalfClose() {
-                // gRPC runs a single-request method when the half-close arrives. Drop the half-close if this budget has
-                // rejected the call. The client will retry, so the request could otherwise take effect twice.
+                // For a method with a single request, the half-close makes gRPC run the handler. Drop the half-close if
+                // this budget has rejected the call. Otherwise the request could take effect twice: now, and when the
+                // client retries.
                 if (!tracer.isSingleRequest || tracer.tryComplete()) {
                     super.onHalfClose();
                 }

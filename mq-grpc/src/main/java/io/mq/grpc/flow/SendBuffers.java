@@ -59,9 +59,9 @@ public final class SendBuffers {
     }
 
     /**
-     * Returns the highest ready threshold that a stream may use. A stream can buffer up to its ready threshold before
-     * gRPC reports it as not ready, and only then is it charged to this budget. To bound the uncharged bytes, the
-     * threshold is half of the budget divided by the number of streams.
+     * Returns the highest ready threshold that a stream may use. The ready threshold is the number of buffered bytes at
+     * which gRPC reports a stream as not ready. A stream is not charged to this budget until then. To bound these
+     * uncharged bytes, each stream's threshold is limited to an equal share of half the budget.
      */
     private int readyBytesMax() {
         long bytes = memory.limit() / 2 / Math.max(1, streams.get());

@@ -39,7 +39,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final ForwardedMessages requests;
 
     /**
-     * The request that was read to route the call. Null if routing needed no request, and after the request has been
+     * The caller's first request, if it had to be read to route the call, and otherwise null. Cleared once it has been
      * passed to the leader or the local handler.
      */
     private InputStream first;
@@ -54,8 +54,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private boolean isHalfClosed;
 
     /**
-     * The error given to {@link #endLater}, or null. If the leader then completes the call with OK, the caller receives
-     * this error instead.
+     * The error with which {@link #endLater} is ending this call, or null. It is sent to the caller in place of an OK
+     * status from the leader.
      */
     private StatusRuntimeException endReason;
 
@@ -66,8 +66,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private boolean awaitsInit;
 
     /**
-     * Whether this is a queue group stream. To end such a stream, this node cancels the outgoing call. The leader would
-     * take a half-close to mean that the worker has finished, and would release leases that are still in use.
+     * Whether this is a queue group stream. This node ends such a stream by cancelling the outgoing call instead of
+     * half-closing it. A half-close would tell the leader that the worker has finished, and the leader would release
+     * leases that are still in use.
      */
     private boolean holdsLeases;
 
@@ -119,7 +120,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         outgoing.start();
     }
 
-    /** Cancels the current attempt, if any. The attempt must not have reached its node yet. */
+    /** Cancels the outgoing call, if there is one. Allowed only before that call has reached the leader. */
     void cancelAttempt() {
         if (outgoing != null) {
             ClientCall<InputStream, InputStream> call = outgoing.call;

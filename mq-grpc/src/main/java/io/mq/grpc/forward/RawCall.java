@@ -20,7 +20,7 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     private final ServerCall<InputStream, InputStream> raw;
     private final MethodDescriptor<Q, A> method;
 
-    /** The number of messages that the handler has requested while waiting for {@link #begin}, or -1 afterwards. */
+    /** The number of messages that the handler has requested before {@link #begin}. That method sets it to -1. */
     private int pendingRequests;
 
     private RawCall(ServerCall<InputStream, InputStream> raw, MethodDescriptor<Q, A> method) {

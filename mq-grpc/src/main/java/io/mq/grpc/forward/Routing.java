@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 public final class Routing extends HandlerRegistry {
 
-    /** The methods that are routed as {@link Operation#MESSAGES}. */
+    /** The methods that publish, read or change messages. They are routed as {@link Operation#MESSAGES}. */
     private static final Set<String> MESSAGE_METHODS = Set.of(
             MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
@@ -45,8 +45,8 @@ public final class Routing extends HandlerRegistry {
         this.service = service;
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             String name = method.getMethodDescriptor().getFullMethodName();
-            // With only one shard, that shard's leader coordinates every group, so a call can be routed without reading
-            // its first request.
+            // Routing by the first request is needed only with several shards. With one shard, its leader coordinates
+            // every group, so the request does not affect the route.
             if (RequestAddress.isRoutedByRequest(name) && broker.leaderships().size() > 1) {
                 ServerMethodDefinition<?, ?> addressed = forwarding.addressed(method);
                 handlers.put(name, () -> addressed);

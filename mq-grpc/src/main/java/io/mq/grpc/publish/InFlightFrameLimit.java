@@ -17,7 +17,7 @@ public final class InFlightFrameLimit {
     /** The lowest per-stream limit, however many streams are busy. */
     static final int MIN = 16;
 
-    /** The total number of frames that is divided among the busy streams. */
+    /** The allowance of unacknowledged frames that all busy streams share equally. */
     private static final int TOTAL = 1024;
 
     /** The number of streams that have unacknowledged frames. */

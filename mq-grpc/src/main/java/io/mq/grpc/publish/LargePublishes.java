@@ -44,9 +44,9 @@ public final class LargePublishes {
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
 
     /**
-     * Limits the total bytes of large publishes in progress, like a semaphore. The journal's own account cannot be used
-     * for this. The journal charges each publish itself, so the bytes would count twice, and small commands would have
-     * to queue behind large publishes.
+     * Limits the total bytes of large publishes in progress, like a semaphore. It is separate from the journal's memory
+     * account for two reasons. The journal already charges each publish to that account, so the bytes would count
+     * twice. Also, small commands would have to queue behind large publishes.
      */
     private final MemoryAccount inProgress;
 

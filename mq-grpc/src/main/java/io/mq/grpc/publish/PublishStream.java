@@ -25,11 +25,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handles a PublishStream call. Submits each frame to the journal and sends its result when the write completes. The
- * results of one group commit are sent together.
+ * Handles a PublishStream call. The client sends frames, each with one batch. This class submits each frame to the
+ * journal and sends its result when the write completes. The results of one group commit are sent together.
  *
- * <p>The stream stops reading frames while its window is full, while half of the journal's memory budget is in use, or
- * while the client is not reading results.
+ * <p>The stream stops reading while it has too many unacknowledged frames or bytes, while half of the journal's memory
+ * budget is in use, or while the client is not reading results.
  *
  * <p>Confined to the call's event loop.
  */

@@ -138,7 +138,7 @@ public final class QueueCalls {
                     .thenComposeAsync(LeasedBatch::open, loop);
             call.setOnCancelHandler(() -> {
                 outbound.end();
-                // The client cancelled, so release the leases, unless the response is already complete. In that case
+                // Release the leases only if the client cancelled before the response was complete. After that point,
                 // the client may have received the messages and be processing them.
                 if (!response.isDone() && !leased.cancel(false)) {
                     var unused = leased.thenAcceptAsync(LeasedBatch::release, loop);

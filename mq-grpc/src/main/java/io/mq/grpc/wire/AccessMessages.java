@@ -58,7 +58,7 @@ public final class AccessMessages {
                 .build();
     }
 
-    /** Returns the subject for whichever of the two names is set. An empty name means that the field is not set. */
+    /** Returns the user or the role as a subject. Exactly one of the two names must be non-empty. */
     public static Subject subject(String user, String role) {
         if (user.isEmpty() == role.isEmpty()) {
             throw BrokerException.of(

@@ -44,7 +44,7 @@ public final class RequestParsing {
                 (call, headers) -> start(method, call, headers));
     }
 
-    @SuppressWarnings("unchecked") // No handler uses the request type of its call.
+    @SuppressWarnings("unchecked") // The cast is safe, because no handler depends on its ServerCall's request type.
     private static <Q, A> Listener<Object> start(
             ServerMethodDefinition<Q, A> method, ServerCall<Object, A> call, Metadata headers) {
         return new Requests<>(

@@ -41,7 +41,7 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
         return new StoredBatches(new byte[0], batches, encode(suffix));
     }
 
-    /** Like {@code message}, but nests the result in an outer protobuf message, as the field with the given number. */
+    /** Like {@code message()}, but wraps the result in an outer protobuf message, as field {@code number}. */
     static StoredBatches field(int number, ByteBuffer batches, Fields suffix) {
         byte[] rest = encode(suffix);
         byte[] prefix = encode(out -> {

@@ -19,7 +19,7 @@ public final class SubscribeMessages {
                 StartPositions.of("start", request.getStart()));
     }
 
-    /** Returns the equivalent {@code init} request, which is the form that the group coordinator expects. */
+    /** Converts a Subscribe request to the {@code ConsumeInit} that the group coordinator expects. */
     public static ConsumeInit asInit(io.mq.proto.SubscribeRequest request) {
         return ConsumeInit.newBuilder()
                 .addTopics(request.getTopic())

@@ -50,8 +50,8 @@ class AddressedCallTest {
     }
 
     /**
-     * With asynchronous authentication, the call's listener is installed late. gRPC frees each message right after
-     * delivering it, so a request that arrived earlier would be lost, and the call would hang.
+     * With asynchronous authentication, the call's listener is installed only after the call has started. A request
+     * delivered before then would be lost, because gRPC frees each message right after delivery. The call would hang.
      */
     @Test
     void firstMessageIsRequestedOnlyAfterListenerIsInstalled() {

@@ -180,8 +180,8 @@ public final class FaultGenerator {
         List<Node> unreached = random.nextBoolean() ? others : others.subList(0, 1);
         List<Node> victims = new ArrayList<>(List.of(victim));
         if (unreached.size() < others.size()) {
-            // Only one node stops hearing from the victim, so the victim keeps a majority and may remain leader. That
-            // one node then has no leader and cannot serve clients, so count it as a victim too.
+            // Only one node stops receiving the victim's traffic, so the victim still reaches a majority and may remain
+            // leader. The cut-off node then has no leader and cannot serve clients, so count it as a victim too.
             victims.addAll(unreached);
         }
         return fault(

@@ -39,8 +39,8 @@ import java.util.function.Supplier;
 final class Api implements Closeable {
 
     /**
-     * The deadline of a call. Only calls between rounds can reach it, because a round is shorter than this and cancels
-     * its calls when it ends.
+     * The deadline of a call. It matters only between the rounds of a chaos run, because a round ends sooner than this
+     * and cancels its remaining calls.
      */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
