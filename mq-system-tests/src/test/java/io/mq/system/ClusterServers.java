@@ -24,7 +24,7 @@ final class ClusterServers implements AutoCloseable {
 
     static final int SIZE = 3;
 
-    /** A longer election timeout than the default, which would cause spurious elections on a loaded machine. */
+    /** The election timeout. The default is shorter and would cause spurious elections on a loaded machine. */
     private static final String ELECTION_TIMEOUT = "2s";
 
     private final List<ServerOptions> options = new ArrayList<>();

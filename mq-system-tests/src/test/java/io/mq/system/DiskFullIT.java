@@ -85,8 +85,9 @@ class DiskFullIT {
             client.publish("t", PAYLOAD);
             List<Message> held = workers.receive(1);
             long stored = 1 + publishUntilRefused(client);
-            // The refusal does not mean that the disk stays full. The node refuses a fast producer before free space
-            // reaches the threshold, and checkpoints then free journal files. So add filler until free space stays low.
+            // Free space may recover after a publish is refused: the node refuses a fast producer before free space
+            // falls to the threshold, and checkpoints then free journal files. So keep filling the disk until free
+            // space stays low.
             await().atMost(RecordingCall.SOON).during(Duration.ofSeconds(2)).until(() -> fillUpTo(25 << 20) == 0);
 
             assertThat(read(client, stored)).isEqualTo(stored);
@@ -155,8 +156,8 @@ class DiskFullIT {
                         .contains(DISK_FULL);
                 return;
             }
-            // The node has started. Let it run on the full disk for several checkpoints and retention runs, and check
-            // that it does not fail for any other reason.
+            // The node started despite the full disk. Wait for several checkpoints and retention runs. The node may
+            // exit with DISK_FULL during this time, but must not fail for any other reason.
             assertThat(full.awaitExit(Duration.ofSeconds(3)).orElse(0)).isIn(0, DISK_FULL);
         }
     }

@@ -210,8 +210,8 @@ class EncryptionIT {
      * Starts a cluster without a master key, and enables encryption with a rolling restart. One node then loses its
      * disk and fetches a snapshot.
      *
-     * <p>No node has the key at first, because in a new cluster such a node would not become ready until all other
-     * nodes had the key too.
+     * <p>All nodes start without the key. In a new cluster, a node that has the key does not become ready until all
+     * other nodes have it too.
      */
     @Test
     void enablingEncryptionByRollingRestartLeavesNoPlaintext() throws Exception {

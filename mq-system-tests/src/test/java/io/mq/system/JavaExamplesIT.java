@@ -132,7 +132,11 @@ class JavaExamplesIT {
         }
     }
 
-    /** @param producer null if the example needs none */
+    /**
+     * Compiles the page's next code block, which must contain the text {@code expectedCall}.
+     *
+     * @param producer the producer that the example uses, or null if it needs none
+     */
     private Callable<?> compileNext(String expectedCall, MqClient client, Producer producer) throws Exception {
         String body = blocks.remove()
                 .replaceAll("forAddress\\(\"[^\"]+\", \\d+\\)", "forAddress(\"127.0.0.1\", " + port + ")")

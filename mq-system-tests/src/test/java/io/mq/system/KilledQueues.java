@@ -44,8 +44,8 @@ final class KilledQueues {
     private static final int REDRIVEN_PER_SECOND = 2 * PARTITIONS;
 
     /**
-     * Whether the test uses five million delayed messages instead of a reduced number. The heap is measured only in
-     * that case, because the measurement varies by a few megabytes, which would hide the cost of fewer messages.
+     * Whether the test uses the full five million delayed messages. Heap use is measured only if it does, because the
+     * memory of fewer messages would be lost in the measurement's noise of a few megabytes.
      */
     final boolean isFullSize;
 

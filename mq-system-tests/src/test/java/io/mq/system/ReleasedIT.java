@@ -68,8 +68,8 @@ class ReleasedIT {
                 queue.assertDrained(topic.getMessages() - topic.getPartitionsCount(), topic.getPartitionsCount());
             });
 
-            // The old data has a dead-letter topic with one partition, although the source topic has three. Check that
-            // the old dead letters are kept, and that each new one goes to the partition number of its message.
+            // In the old data, the source topic has three partitions but its dead-letter topic has only one. The old
+            // dead letters must be kept, and a message rejected in partition N must now go to dead-letter partition N.
             assertThat(queue.deadLetters(0)).hasSize(oldDeadLetters.size() + 1).containsAll(oldDeadLetters);
             assertThat(rejected)
                     .allSatisfy(message -> assertThat(queue.deadLetters(message.getPartition()))

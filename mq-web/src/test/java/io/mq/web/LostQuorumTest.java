@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LostQuorumTest {
 
-    /** The documented limit, which is far above the number of worker threads. */
+    /**
+     * The documented limit on reads that wait for the node to catch up. It far exceeds the number of worker threads.
+     */
     private static final int WAITING_MAX = 512;
 
     private static final List<String> CONSISTENT_READS = List.of(

@@ -204,10 +204,10 @@ class SlowClientsTest {
 
     @Test
     void uploadThatStallsIsDisconnectedWhenAnotherNeedsItsMemory() throws IOException {
-        // The node must have read all sent bytes before it closes the socket, or the client would see a reset instead
-        // of end-of-stream. So choose a size whose last byte has a visible effect. Each byte is charged four times, and
-        // the last one takes the charge above 7/8 of the memory share. The node then reserves memory for the whole
-        // body, which the test can wait for.
+        // The test must wait until the node has read every byte, because closing a socket with unread bytes gives the
+        // client a reset instead of end-of-stream. The node charges four bytes of memory per byte read. Once that
+        // charge would exceed 7/8 of the memory share, it reserves memory for the whole body. So send just enough to
+        // cross that threshold: the reservation then proves that the last byte was read.
         int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
         await().atMost(TIMEOUT).until(() -> requests.used() >= 4L * LARGE);

@@ -54,7 +54,10 @@ public final class Promises {
         return lines.keySet();
     }
 
-    /** Describes each line of this record that {@code others} lacks. Additional lines in {@code others} are allowed. */
+    /**
+     * Returns an error message for each heading or line that this object has and {@code others} lacks. Additional lines
+     * in {@code others} are allowed.
+     */
     public List<String> brokenBy(Promises others) {
         List<String> broken = new ArrayList<>();
         lines.forEach((heading, promised) -> {

@@ -42,8 +42,8 @@ final class RestValues {
     }
 
     /**
-     * Returns a topic's scheduled messages plus its appended messages. This sum stays the same when a scheduled message
-     * becomes due.
+     * Returns the number of messages in a topic, including scheduled messages that are not due yet. The count therefore
+     * stays the same when a scheduled message becomes due.
      */
     static long scheduledOrDue(String url, String topic) throws IOException, InterruptedException {
         JsonObject described = get(url + "/api/v1/topics/" + topic, "").getAsJsonObject();

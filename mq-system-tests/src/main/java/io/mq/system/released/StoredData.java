@@ -39,8 +39,8 @@ final class StoredData implements Closeable {
     private static final String TRIMMED = "trimmed";
 
     /**
-     * The first producer publishes both before and after the server's restart. The second publishes only after the
-     * restart.
+     * The idempotent producers. The first publishes both before and after the server's restart, and the second only
+     * after it.
      */
     static final List<RecordedProducer> PRODUCERS =
             List.of(new RecordedProducer(ORDERS, 1001), new RecordedProducer(ORDERS, 1002));

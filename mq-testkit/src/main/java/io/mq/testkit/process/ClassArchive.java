@@ -13,7 +13,7 @@ public final class ClassArchive {
     /** How long to wait for the server to exit. The JVM writes the archive during its exit. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The smallest number of server starts for which the archive saves more time than recording it takes. */
+    /** The archive saves more time than recording it takes only if a run has more server starts than this. */
     private static final int STARTS_MIN = 10;
 
     private ClassArchive() {}

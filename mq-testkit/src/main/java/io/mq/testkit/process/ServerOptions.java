@@ -84,8 +84,8 @@ public record ServerOptions(
     }
 
     /**
-     * Appends {@code SMALL_HEAP} to the default JVM options, which are recognized by ending with an argument file.
-     * Options that the user chose, for example with MQ_JAVA_OPTS, are returned unchanged.
+     * Appends {@code SMALL_HEAP} if the given JVM options are the defaults. They count as the defaults if the last
+     * option is an argument file. Options that the user chose, for example with MQ_JAVA_OPTS, are returned unchanged.
      */
     private static Stream<String> onSmallHeap(List<String> options) {
         boolean hasFile = options.get(options.size() - 1).startsWith("@");

@@ -68,7 +68,12 @@ public class HttpAuthenticator {
         this.sessions = sessions;
     }
 
-    /** @throws BrokerException if the request is rejected */
+    /**
+     * Rejects a cross-site request, authenticates the caller if necessary, and stores the request's origin and session
+     * as request attributes.
+     *
+     * @throws BrokerException if the request is rejected
+     */
     void admit(HttpServletRequest request) {
         request.setAttribute(
                 OriginAttribute.NAME,

@@ -60,7 +60,8 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
 
     @Override
     public void close() {
-        // Cancel only if the body is incomplete. Cancelling closes the connection, which could otherwise be reused.
+        // Cancel only if the leader's response was not read completely. Cancelling closes the connection to the leader,
+        // which could otherwise be reused.
         if (!piece().isDone() || piece().isCompletedExceptionally()) {
             subscription.cancel();
         }

@@ -112,9 +112,12 @@ public final class HttpForwarder {
     record LeaderResponse(NodeAddresses leader, int status, Map<String, List<String>> headers, BodySource body) {}
 
     /**
-     * @param leaderships one for each shard
-     * @param dialing empty if the nodes have no certificates
-     * @param connectTimeout includes the TLS handshake
+     * Creates the forwarder of the node {@code nodeId}.
+     *
+     * @param leaderships the leader state of each shard. When a leader changes, requests that await the former leader's
+     *     response are cancelled.
+     * @param dialing the TLS settings for connecting to other nodes, or empty if the nodes have no certificates
+     * @param connectTimeout the timeout for connecting to a leader, including the TLS handshake
      */
     HttpForwarder(
             List<Leadership> leaderships,

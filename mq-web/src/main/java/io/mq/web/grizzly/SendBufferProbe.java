@@ -19,7 +19,7 @@ import org.glassfish.grizzly.nio.NIOConnection;
 public final class SendBufferProbe extends HttpServerProbe.Adapter {
     private static final Logger LOG = System.getLogger(SendBufferProbe.class.getName());
 
-    /** Enough for one or two events. */
+    /** The size of the socket's send buffer, which is enough for one or two server-sent events. */
     private static final int SEND_BUFFER_BYTES = 2048;
 
     @Override

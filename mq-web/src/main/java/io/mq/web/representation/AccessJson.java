@@ -298,7 +298,7 @@ public final class AccessJson {
     @Schema(requiredProperties = "rules")
     public record RuleList(List<RuleDetails> rules) {}
 
-    /** Creates a token with all or some of its owner's permissions. */
+    /** A request to create a token with all or some of its owner's permissions. */
     @Schema(requiredProperties = "label", additionalProperties = Schema.False.class)
     public record CreateToken(
             @Required String label,

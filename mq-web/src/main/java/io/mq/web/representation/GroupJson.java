@@ -217,7 +217,11 @@ public final class GroupJson {
             @Schema(ref = "Trend") String trend,
             Double consumedPerSecond) {
 
-        /** @param sampled empty if the group has just been deleted */
+        /**
+         * Combines a group's description with its statistics.
+         *
+         * @param sampled the group's sampled statistics, or empty if the group has just been deleted
+         */
         public static GroupDetails of(GroupDescription group, Optional<GroupSample> sampled) {
             Optional<GroupSummary> summary = sampled.map(GroupSummary::of);
             return new GroupDetails(

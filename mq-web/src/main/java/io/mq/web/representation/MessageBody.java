@@ -33,7 +33,10 @@ public final class MessageBody implements BodySource {
      */
     private static final int PIECE_BYTES = 48 << 10;
 
-    /** Keys and payloads are encoded immediately up to this total size, which covers most responses. */
+    /**
+     * The most key and payload bytes per response that are encoded immediately, instead of while the response is sent.
+     * Most responses stay below this limit.
+     */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /**
@@ -44,7 +47,11 @@ public final class MessageBody implements BodySource {
 
     private static final Jsonb JSON = JsonbBuilder.create();
 
-    /** @param encoding null for bytes that are sent unchanged */
+    /**
+     * A section of the response body.
+     *
+     * @param encoding the encoding to apply when the bytes are sent, or null to send them unchanged
+     */
     private record Part(ByteBuffer bytes, Encoding encoding) {}
 
     private final Encoding encoding;

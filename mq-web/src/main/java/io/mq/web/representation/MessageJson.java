@@ -106,7 +106,8 @@ public final class MessageJson {
     }
 
     /**
-     * {@code partition}, {@code durability}, {@code deadLetter} and {@code ttl} are null if the client omitted them.
+     * Creates the broker's publish request from the values of a REST request. {@code partition}, {@code durability},
+     * {@code deadLetter} and {@code ttl} are null if the client omitted them.
      */
     public static PublishRequest request(
             String topic,

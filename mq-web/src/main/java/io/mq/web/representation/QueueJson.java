@@ -83,7 +83,11 @@ public final class QueueJson {
         }
     }
 
-    /** @param original the content as published, if the message was edited */
+    /**
+     * A message with an explanation of its state in a queue group.
+     *
+     * @param original the content as published, if the message was edited
+     */
     @Schema(requiredProperties = {"partition", "offset", "messageId", "timestamp", "payload", "headers", "explanation"})
     public record QueuedMessage(
             int partition,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** {@link Shredded} as JSON, and as instructions for the operator. */
+/** The result of shredding a topic ({@link Shredded}). It is sent as JSON, or as instructions for the operator. */
 @Schema(requiredProperties = {"topic", "masterKey", "destroy", "complete"})
 public record ShreddedTopic(
         String topic,

@@ -10,6 +10,6 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface ExtraParameters {
 
-    /** The prefix. If it is empty, the method accepts any parameter and any body. */
+    /** The name prefix of the extra query parameters. If it is empty, the method accepts any parameter and any body. */
     String value();
 }

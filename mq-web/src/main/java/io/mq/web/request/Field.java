@@ -91,7 +91,11 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
                 : "'%s…' of %d characters".formatted(text.substring(0, SHOWN_CHARS_MAX), text.length());
     }
 
-    /** @throws BrokerException {@link Reason#INVALID_FIELD} if this field is required */
+    /**
+     * Handles a request that omits this field. Returns null if the field is optional.
+     *
+     * @throws BrokerException {@link Reason#INVALID_FIELD} if this field is required
+     */
     Object absent() {
         if (isRequired) {
             throw missing(name);

@@ -71,7 +71,11 @@ final class Members<T extends Record> {
         return fields.size();
     }
 
-    /** @throws BrokerException if the name is unknown */
+    /**
+     * Returns the index of the member with this name. {@code path} is used only in the error message.
+     *
+     * @throws BrokerException if the name is unknown
+     */
     int find(String path, String name) {
         int member = names.indexOf(Names.declared(name));
         if (member < 0) {

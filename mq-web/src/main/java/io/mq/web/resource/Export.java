@@ -47,7 +47,11 @@ final class Export implements BodySource {
     private final MessageBody lines;
     private String nextToken;
 
-    /** @param pages loads the page for a token; its futures complete on the executor */
+    /**
+     * Creates an export whose first page is already loaded.
+     *
+     * @param pages loads the page for a page token. The futures that it returns must complete on {@code executor}.
+     */
     Export(Listing first, Function<String, CompletableFuture<Listing>> pages, Encoding encoding, Executor executor) {
         this.pages = pages;
         this.executor = executor;

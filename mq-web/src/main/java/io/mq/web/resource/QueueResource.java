@@ -106,8 +106,8 @@ public class QueueResource {
     }
 
     /**
-     * Reads leased messages once memory is available. If the wait for memory fails, releases the messages without
-     * counting a delivery attempt.
+     * Waits for response memory, and then reads the leased messages and sends them to the client. If the wait fails,
+     * the leases are released without counting a delivery attempt.
      */
     private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
         return responder

@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 @Dependent
 public class ReadBarrier {
 
-    /** Long enough for an election. */
+    /** How long a read waits for this node to catch up. This is long enough for an election. */
     private static final long TIMEOUT_SECONDS = 5;
 
-    /** The container uses about 30 KiB for each waiting request, so they use up to 15 MiB together. */
+    /** The maximum number of waiting requests. Each uses about 30 KiB in the servlet container, or 15 MiB in total. */
     private static final int WAITING_MAX = 512;
 
     private static final Semaphore WAITING = new Semaphore(WAITING_MAX);

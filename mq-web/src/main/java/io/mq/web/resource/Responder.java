@@ -42,7 +42,10 @@ public final class Responder {
         return exchange;
     }
 
-    /** Completes like the given stage, but on a worker thread, even if the stage fails. */
+    /**
+     * Returns a future with the same result or failure as the given stage. In both cases it completes on an HTTP worker
+     * thread.
+     */
     public <T> CompletableFuture<T> after(CompletionStage<T> stage) {
         return stage.whenCompleteAsync((value, failure) -> {}, exchange.executor())
                 .toCompletableFuture();

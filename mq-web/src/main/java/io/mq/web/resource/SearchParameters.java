@@ -71,7 +71,11 @@ public class SearchParameters {
                 cursor);
     }
 
-    /** @param search may run twice, if there is no memory for its first result */
+    /**
+     * Runs a search and sends the messages that it finds.
+     *
+     * @param search starts the search. It is called again if its result does not fit in the memory budget.
+     */
     CompletionStage<FoundMessages> respond(Responder responder, Supplier<CompletionStage<Findings>> search) {
         return responder
                 .loadAndMeasure(

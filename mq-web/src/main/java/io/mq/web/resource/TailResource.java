@@ -40,9 +40,9 @@ public class TailResource {
         Query query = parameters.toQuery(topic);
         AtomicBoolean hasRun = new AtomicBoolean();
         return parameters.respond(responder, () -> {
-            // This lambda runs again if there was no memory for its first result. Without a cursor or "last", a second
-            // run would start at the topic's new end and silently skip the messages that the first run found. Fail
-            // instead.
+            // This lambda runs again if its first result did not fit in the memory budget. A request with neither a
+            // cursor nor the "last" parameter reads from the topic's current end. A second run would silently skip the
+            // messages that the first run found, so reject the request instead.
             if (hasRun.getAndSet(true) && last == 0 && query.cursor().isEmpty()) {
                 throw responder.noMemory();
             }

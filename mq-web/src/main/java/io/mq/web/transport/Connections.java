@@ -41,8 +41,8 @@ final class Connections extends ConnectionProbe.Adapter {
     private static final int READ_BYTES = 32 << 10;
 
     /**
-     * A request head (the request line and headers) up to this size is not charged, because it fits in the heap that is
-     * allowed for each connection.
+     * The largest request head (the request line and headers) that fits in the heap allowed for each connection. Only
+     * larger heads count with their size against the node's header memory limit.
      */
     static final int SMALL_HEAD_BYTES = 8 << 10;
 
@@ -50,8 +50,9 @@ final class Connections extends ConnectionProbe.Adapter {
     private static final int STREAM_BYTES = 4 << 10;
 
     /**
-     * Extra bytes that an HTTP/2 connection may have in its write queue. The frames of a cancelled stream stay queued
-     * after their memory charge has been released, and should not get the client disconnected.
+     * Extra bytes that an HTTP/2 connection may have in its write queue before the client is disconnected for not
+     * reading. This margin covers the frames of cancelled streams, which stay queued although they are no longer
+     * charged to the memory budget.
      */
     private static final int CANCELLED_BYTES_MAX = 2 << 20;
 
@@ -62,8 +63,10 @@ final class Connections extends ConnectionProbe.Adapter {
     private static final int UNREAD_RESPONSES_MAX = 32;
 
     /**
-     * @param unreadResponses the number of consecutive HTTP/1 requests that arrived while the connection's write queue
-     *     was not empty
+     * The state of one connection.
+     *
+     * @param unreadResponses an estimate of the responses that the client has not read: the number of consecutive
+     *     HTTP/1 requests that arrived while the connection's write queue was not empty
      */
     private record Client(boolean isRefused, AtomicLong unparsedBytes, AtomicInteger unreadResponses) {}
 
@@ -116,8 +119,9 @@ final class Connections extends ConnectionProbe.Adapter {
     }
 
     /**
-     * Returns the memory that a request needs beyond its connection's allowance, either for large headers or for an
-     * HTTP/2 stream.
+     * Returns how many bytes a request counts against the node's header memory limit. If its path, query and headers
+     * together exceed {@code SMALL_HEAD_BYTES}, the result is their full size. A smaller request counts as the fixed
+     * cost of a stream with HTTP/2, and as 0 with HTTP/1, where the heap allowed per connection covers it.
      */
     static long headBytes(Connection connection, HttpRequestPacket request) {
         long bytes = (long) request.getRequestURIRef().getRequestURIBC().getLength()
@@ -146,7 +150,10 @@ final class Connections extends ConnectionProbe.Adapter {
         }
     }
 
-    /** Records that all bytes read from the connection have been parsed. Returns the bytes read since the last call. */
+    /**
+     * Records that all bytes read from the connection have been parsed. Returns the number of bytes read since the
+     * previous call.
+     */
     long parsed(Connection connection) {
         Client client = open.get(connection);
         long bytes = client == null ? 0 : client.unparsedBytes().getAndSet(0);

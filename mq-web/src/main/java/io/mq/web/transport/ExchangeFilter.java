@@ -55,7 +55,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     @FunctionalInterface
     public interface SignIn {
 
-        /** The future completes immediately or on the executor. It fails if the credentials are rejected. */
+        /**
+         * Authenticates the caller. The returned future completes immediately or on the executor, and fails if the
+         * credentials are rejected.
+         */
         CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
     }
 
@@ -63,7 +66,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     @FunctionalInterface
     public interface Delay {
 
-        /** The future completes on any thread, within a bounded time, and never fails. */
+        /**
+         * Returns a future that completes when the request may proceed. It may complete on any thread, but must do so
+         * within a bounded time and never fail.
+         */
         CompletableFuture<Void> await(HttpRequestPacket request);
     }
 
@@ -75,7 +81,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private static final Attribute<Exchange> LATEST =
             Grizzly.DEFAULT_ATTRIBUTE_BUILDER.createAttribute(Exchange.ATTRIBUTE);
 
-    /** The allowance for the JSON that surrounds a message. */
+    /** The extra bytes that a request body may have for the JSON around the message. */
     private static final long BODY_OVERHEAD_BYTES = 1 << 20;
 
     private final Transport transport;
@@ -118,10 +124,12 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * Returns a probe that adds this filter to HTTP/2 connections that were opened before the filter was installed.
-     * Such a connection has its own copy of the old filter chain, which the probe updates on the next request. That
-     * request has already bypassed this filter. It is rejected if its body is incomplete, because reading the rest
-     * would block.
+     * Returns a probe that adds this filter to HTTP/2 connections that were already open when the filter was installed.
+     * The installation misses these connections, because each has its own copy of the filter chain.
+     *
+     * <p>The probe updates a connection's chain when it sees a request that did not pass through this filter. It lets
+     * that request proceed only if the whole body has arrived, because reading the rest would block a thread. Otherwise
+     * the client is told to retry.
      */
     public HttpServerProbe adoptingOlderConnections() {
         return new HttpServerProbe.Adapter() {
@@ -242,8 +250,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             request.getResponse().setHeader(Header.Connection, "close");
         });
         if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
-            // There is no memory for these headers, so reject the request without waiting for its body. Marking the
-            // content as broken makes Grizzly close the connection without waiting for the body either.
+            // There is no memory for the headers, so reject the request at once. Mark the content as broken, so that
+            // Grizzly closes the connection without waiting for the body.
             request.setContentBroken(true);
             request.getResponse().setHeader(Header.Connection, "close");
         } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
@@ -296,8 +304,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /**
-     * Sends 100 Continue. Returns false instead if the Expect header has a value other than 100-continue, which Grizzly
-     * rejects.
+     * Sends 100 Continue and returns true. If the Expect header is not 100-continue, sends nothing and returns false;
+     * Grizzly then rejects the request.
      */
     private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
         if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {

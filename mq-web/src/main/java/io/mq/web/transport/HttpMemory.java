@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HttpMemory {
 
     /**
-     * A body up to this size may bypass the queue for memory. It fits in a socket buffer, so it rarely stays on the
-     * heap for long.
+     * A body up to this size may be charged without waiting behind other requests that need memory. It fits in a socket
+     * buffer, so it rarely stays on the heap for long.
      */
     static final int TINY_BYTES = 64 << 10;
 
@@ -67,8 +67,8 @@ public final class HttpMemory {
     }
 
     /**
-     * Returns whether the bodies that bypassed the queue use more than twice the share. This is possible because bytes
-     * that are already in memory are charged even beyond the limit.
+     * Returns whether the bodies that were charged without queuing for memory use more than twice the share's limit.
+     * This is possible because bytes that are already in memory are charged even beyond the limit.
      */
     boolean isExhausted() {
         return bypassBytes.get() > 2 * account.limit();
@@ -80,7 +80,7 @@ public final class HttpMemory {
         /** Guarded by {@code this}, as are the other fields. */
         private long bytes;
 
-        /** The part of this charge that bypassed the queue. Invariant: at most {@link #bytes}. */
+        /** The part of this charge that was taken without queuing for memory. Invariant: at most {@link #bytes}. */
         private long bypassed;
 
         private boolean isClosed;

@@ -34,8 +34,8 @@ public final class SerialRequests {
         CompletableFuture<T> result = new CompletableFuture<>();
         last = last.thenRunAsync(
                 () -> {
-                    // Run the step on this thread. Completing the result also serializes the response, so the next step
-                    // starts only after that work is done.
+                    // Run the step on this thread. Completing the future also makes JAX-RS render the response on this
+                    // thread, so the next step waits for that work too.
                     var unused = result.completeAsync(step, Runnable::run);
                     permits.release();
                 },

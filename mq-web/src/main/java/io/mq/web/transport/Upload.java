@@ -41,8 +41,11 @@ final class Upload {
     private boolean isSignedIn;
 
     /**
-     * @param declaredBytes negative if the request has no Content-Length
-     * @param signIn completes at once or on a worker thread
+     * Creates an upload that rejects a body of more than {@code bytesMax} bytes.
+     *
+     * @param declaredBytes the request's Content-Length, or a negative number if it has none
+     * @param signIn authenticates the caller. It is called at most once, before reading continues beyond
+     *     {@code ANONYMOUS_BYTES_MAX}. Its future must complete immediately or on a worker thread.
      */
     Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
         this.exchange = exchange;

@@ -51,8 +51,8 @@ final class FailedCall extends RuntimeException {
     }
 
     static FailedCall of(StatusRuntimeException e) {
-        // In the default case, an exception with a cause is not a server bug, because the client's own transport
-        // created it. For example, a broken connection can produce INTERNAL.
+        // A status code that is not listed here indicates a server bug, but only if the server sent it. If the
+        // exception has a cause, the gRPC client created the status itself, such as INTERNAL for a broken connection.
         Kind kind = switch (e.getStatus().getCode()) {
             case RESOURCE_EXHAUSTED -> Kind.LIMIT;
             case INVALID_ARGUMENT -> ofInvalid(e.getMessage());

@@ -83,8 +83,8 @@ final class LifetimeOperations {
      * the topic is checked after the node's restart.
      */
     static void expiringMessages(Application app, RandomChoices choices) {
-        // Set a huge retention size only to disable the usual check, which compares fetched batches with published
-        // ones. That check would fail here, because a fetch omits expired messages.
+        // Topics with a retention limit are exempt from the check that compares fetched batches with published ones.
+        // That check would fail here, because a fetch omits expired messages. So set a limit that is never reached.
         Topic topic = app.createTopic(
                 "", 1, TopicConfig.newBuilder().setRetentionBytes(1L << 40).build());
         int count = 1 + choices.upTo(10_000);

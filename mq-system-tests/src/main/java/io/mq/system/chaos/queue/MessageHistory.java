@@ -163,8 +163,8 @@ final class MessageHistory {
     }
 
     /**
-     * Returns whether this message was delivered out of key order. {@code earlier} is a preceding message with the same
-     * key, so it had to be done or dead first. The result is true only if the violation is certain.
+     * Returns whether this message was certainly delivered before {@code earlier} was done or dead. That violates key
+     * order, because {@code earlier} is a preceding message with the same key.
      */
     boolean overtakes(MessageHistory earlier) {
         return !deliveries.isEmpty() && deliveries.get(0).seenAt < earlier.earliestEnd();

@@ -37,7 +37,8 @@ final class QueueWorker implements Probe {
     private static final Duration HANG = Duration.ofMillis(LEASE_MILLIS * 3 / 2);
 
     /**
-     * On average, a worker crashes in one of this many batches. It hangs, leaves and renews its leases equally often.
+     * For each batch, a worker crashes with a probability of 1 / FAULT_ODDS. Hanging, leaving the group and renewing
+     * the leases each have the same probability.
      */
     private static final int FAULT_ODDS = 40;
 
@@ -122,9 +123,9 @@ final class QueueWorker implements Probe {
                 return true;
             }
             waiting = begin(waiting, leased.askedAt());
-            // Tell the ledger that the messages just started may be redelivered with the same attempt number. Each
-            // shares a lease with an earlier message of its key, and that lease may have expired. The server counts an
-            // expiry as an attempt only for the first message of the lease.
+            // Each message in the new tasks shares its lease with an earlier message that has the same key. That lease
+            // may have expired by now, and the server counts an expiry as an attempt only for the lease's first
+            // message. So tell the ledger to accept a redelivery of these messages with an unchanged attempt number.
             allowRevocation();
         }
     }
