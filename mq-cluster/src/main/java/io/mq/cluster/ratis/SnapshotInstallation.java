@@ -5,18 +5,18 @@ import java.time.Duration;
 /**
  * Tracks a follower's progress in installing a snapshot from the leader.
  *
- * <p>When a leader asks a follower to install a snapshot, Ratis 3.2.2 on the follower rejects all appends until the
- * installation has finished. It checks for that only when a leader repeats the request. But a leader whose log has the
- * missing entries, such as a newly elected leader, sends appends instead, and the follower would reject them forever.
- * This class detects that case, so that the follower can recover by reopening its log.
+ * <p>After an install-snapshot request, Ratis 3.2.2 on the follower rejects all appends until it notices that the
+ * installation has finished. It notices only when a leader repeats the request. But a leader whose log has the missing
+ * entries, such as a newly elected leader, sends appends instead, and the follower would reject them forever. This
+ * class detects that case, so that the follower can recover by reopening its log.
  *
  * <p>Thread-safe.
  */
 final class SnapshotInstallation {
 
     /**
-     * How long to wait for the leader to repeat its request. A leader that wants a snapshot installed repeats the
-     * request with each heartbeat.
+     * How long to wait, after the snapshot is installed, for the leader's next install-snapshot request. A leader that
+     * is waiting for the installation repeats that request with each heartbeat.
      */
     private static final Duration REPEAT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -40,7 +40,10 @@ final class SnapshotInstallation {
         inPlaceNanos = System.nanoTime();
     }
 
-    /** Records that Ratis has noticed the installed snapshot, or that no snapshot was installed. */
+    /**
+     * Stops tracking the installation. Called when Ratis has noticed the installed snapshot, or when the attempt has
+     * ended without installing a snapshot.
+     */
     synchronized void end() {
         stage = Stage.NONE;
     }

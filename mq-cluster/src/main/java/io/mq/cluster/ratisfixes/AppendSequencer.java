@@ -129,9 +129,9 @@ public final class AppendSequencer {
     }
 
     /**
-     * Lowers the request's commit index to its last entry, if the request names no previous entry. For such a request,
-     * Ratis would otherwise also commit the index after the last entry. The follower's log may still hold an obsolete
-     * entry at that index.
+     * Caps the request's commit index at the index of the request's last entry, if the request has no
+     * {@code previousLog} (Raft's prevLogIndex). For such a request, Ratis would otherwise commit one index too many,
+     * and the follower's log may still hold an obsolete entry at that index.
      */
     private static AppendEntriesRequestProto committingOnlyItsEntries(AppendEntriesRequestProto request) {
         long last = request.getEntries(request.getEntriesCount() - 1).getIndex();

@@ -34,7 +34,10 @@ final class ChunkedEntrySender {
     /** The offset of the next chunk, or 0 if no entry is partly sent. Also read by other threads. */
     private volatile int offset;
 
-    /** The expected next index of the follower. A different value means that Ratis has rewound it. */
+    /**
+     * The value that {@code follower.getNextIndex()} should have while an entry is partly sent. Any other value means
+     * that Ratis has rewound the index, so the entry must be sent again from its first chunk.
+     */
     private long nextIndex;
 
     ChunkedEntrySender(FollowerInfo follower) {
@@ -65,8 +68,9 @@ final class ChunkedEntrySender {
     }
 
     /**
-     * Returns the request to send: either the entries before the first large entry, or the next chunk of that large
-     * entry.
+     * Returns the request to send in place of {@code logged}. A request without a large entry is unchanged. If the
+     * first entry is large, the result carries that entry's next chunk. Otherwise it carries the entries before the
+     * first large entry.
      *
      * @param logged the request that Ratis built from its log, with at least one entry
      */

@@ -24,15 +24,17 @@ public final class Payloads {
     public static final int BYTES_MIN = 64 << 10;
 
     /**
-     * The largest payload that is stored separately. A log entry with a payload of this size, plus padding, stays
-     * within Ratis's entry size limits, however mq is configured.
+     * The largest payload that is stored outside the Ratis segment files. Ratis counts both the payload and its padding
+     * towards the size of a log entry. Up to this payload size, the total is within Ratis's maximum entry size, however
+     * mq is configured.
      */
     public static final int BYTES_MAX = 3 << 20;
 
     /**
-     * The size of a payload divided by the size of the padding that replaces it in the Ratis segment file. The padding
-     * makes segments fill up sooner. This matters because a payload stays on disk until Ratis purges the whole segment
-     * with its entry. Without padding, one segment of tiny entries could keep gigabytes of payloads on disk.
+     * A separately stored payload is replaced in the Ratis segment file by padding ("ballast") of the payload's size
+     * divided by this number. The padding makes segments fill up, and thus be purged, sooner. A payload stays on disk
+     * until the segment with its entry is purged, so without padding, one segment of tiny entries could keep gigabytes
+     * of payloads on disk.
      */
     private static final int BALLAST_DIVISOR = 32;
 

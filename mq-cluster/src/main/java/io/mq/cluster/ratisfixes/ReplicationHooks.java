@@ -21,6 +21,6 @@ public interface ReplicationHooks {
      */
     boolean isTakingRequests();
 
-    /** Returns the object that orders the requests to this replica's log while the log is open. */
+    /** Returns the sequencer that orders the incoming requests for this replica's currently open log. */
     AppendSequencer appends();
 }

@@ -102,7 +102,7 @@ final class RetryingAppender extends GrpcLogAppender {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
         long now = System.nanoTime();
         boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
-        // Always send the configuration to a new follower, which needs it to identify the leader.
+        // Never omit the configuration for a new (bootstrapping) follower, which needs it to identify the leader.
         if (isKnown && !getLeaderState().isFollowerBootstrapping(getFollower())) {
             return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
         }

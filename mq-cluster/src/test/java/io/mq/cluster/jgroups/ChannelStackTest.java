@@ -69,7 +69,8 @@ class ChannelStackTest {
                 unacknowledgedMax = Math.max(unacknowledgedMax, unicast.getNumUnackedMessages());
             }
             await().atMost(SOON).until(() -> received.get() == 1000);
-            // Flow control allows about 80 messages in flight, so a much higher count means delayed acknowledgements.
+            // Flow control allows about 80 messages in flight. Far more unacknowledged messages would mean that the
+            // receiver delays its acknowledgements.
             assertThat(unacknowledgedMax).isLessThan(250);
         }
     }

@@ -288,8 +288,8 @@ class JGroupsPeersTest {
     }
 
     /**
-     * Makes the JGroups coordinator (a plain channel in this test) remove n1 from the view, although n1 is still
-     * running.
+     * The JGroups coordinator (a plain channel in this test) wrongly suspects n1 and removes it from the view, although
+     * n1 is still running.
      */
     @Test
     void runningNodeOutsideTheViewStillReceivesProposals() throws Exception {

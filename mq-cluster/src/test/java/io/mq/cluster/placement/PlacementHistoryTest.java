@@ -167,8 +167,8 @@ class PlacementHistoryTest {
     }
 
     /**
-     * Gives the shard a leader, such that only node {@code end} leads one more shard than before. Uses a depth-first
-     * search to move other shards' leaders as needed. Returns false if that is impossible.
+     * Assigns a leader to the shard so that the leader count of node {@code end} grows by one and all other counts stay
+     * the same. A depth-first search reassigns other shards as needed. Returns false if there is no such assignment.
      */
     private boolean place(ShardReplicas shard, String end, Map<String, List<ShardReplicas>> led, Set<String> tried) {
         for (String node : shard.nodes()) {

@@ -180,7 +180,10 @@ class LargeEntriesTest {
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
 
-    /** Simulates a node that was killed after it stored the content, but before it logged the placeholder. */
+    /**
+     * Simulates a node that was killed after it stored a large entry's content in a file, but before it appended the
+     * entry's placeholder to the Raft log.
+     */
     @Test
     void fileResentAfterRestartIsKeptUntilItsEntryIsPurged() throws IOException {
         LogEntryProto placeholder = storeLarge(11);

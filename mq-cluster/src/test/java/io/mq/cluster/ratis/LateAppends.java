@@ -21,7 +21,7 @@ final class LateAppends {
      * Holds back the replica's log writes until {@code release} completes. The replica still accepts appends in the
      * meantime.
      */
-    @SuppressWarnings("unchecked") // The type of the field in Ratis 3.2.2.
+    @SuppressWarnings("unchecked") // The cast matches the private field's type in Ratis 3.2.2.
     static void holdUntil(Replica replica, CompletableFuture<Void> release) throws IOException {
         Object indices = field(replica.division(), "appendLogTermIndices");
         var chain = (AtomicReference<CompletableFuture<Void>>) field(indices, "future");

@@ -158,7 +158,7 @@ class LogFilesTest {
             int end = endOf(text);
             for (int torn = begin + 1; torn < end; torn++) {
                 if (isZeroFrom(torn, end)) {
-                    // The bytes to cut off are zeros anyway, so the entry would not be torn.
+                    // Skip this position. The rest of the entry is all zeros, so zeroing it would change nothing.
                     continue;
                 }
                 prepare(upTo(torn));
@@ -200,7 +200,8 @@ class LogFilesTest {
         for (int position = entries.get(0); position < fromTheEnd(1); position++) {
             assertRefused(flipped(upTo(log.length), position), position);
             assertRefused(flipped(log, position), position);
-            // Flipping this bit in the length field makes a short entry appear to extend past the end.
+            // Also flip the highest bit. In a length field, that makes a short entry appear to extend past the end of
+            // the log.
             assertRefused(flipped(upTo(log.length), position, 0x80), position);
             assertRefused(flipped(log, position, 0x80), position);
         }
@@ -264,7 +265,10 @@ class LogFilesTest {
         assertRefused(upTo(endOf(LONG) - 10), endOf(LONG) - 10);
     }
 
-    /** A killed process leaves its writes in the page cache, and Ratis assumes that they were fsynced. */
+    /**
+     * After a process is killed, its last writes may exist only in the page cache. Ratis treats everything that it
+     * reads at startup as durable, so recovery must fsync the log first.
+     */
     @Test
     void dataThatRatisAssumesDurableIsFsynced() throws IOException {
         prepareWithoutFsync(upTo(log.length));

@@ -222,10 +222,7 @@ class ObserverTest {
         assertAgreement("two of three again");
     }
 
-    /**
-     * Ratis fails to open a log that receives a request at that moment, so mq must reject requests during the
-     * reopening.
-     */
+    /** Ratis fails to open a log if a request arrives while the log is opening, so mq must reject such requests. */
     @Test
     void logCanBeReopenedWhileLeaderSendsEntries() throws Exception {
         awaitObserver(observer);

@@ -83,7 +83,8 @@ final class PowerCut {
         int written = 1 + random.nextInt(entry.length - Integer.BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(entry, 0, written), end);
-            // Add preallocated zeros, in case the copy was taken before the preallocation.
+            // Follow the torn entry with zeros, as in a preallocated file. The file may have been copied before Ratis
+            // preallocated this space.
             channel.write(ByteBuffer.wrap(new byte[entry.length]), end + written);
         }
         return written;

@@ -35,7 +35,7 @@ final class ReplicaFaultSchedule {
     /** The time allowed to elect a leader and for all replicas to catch up. */
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-    /** The time allowed for a command while there is a leader. */
+    /** How long to wait for the leader to acknowledge a command before trying again with a new command. */
     private static final Duration PROGRESS_MAX = Duration.ofSeconds(2);
 
     /**
@@ -77,7 +77,7 @@ final class ReplicaFaultSchedule {
     private final List<String> steps = new ArrayList<>();
     private final long begin = System.nanoTime();
 
-    /** One state machine for each start of each replica. */
+    /** All state machines of this run. A replica gets a new one each time it starts. */
     private final List<RecordingStateMachine> stateMachines = new ArrayList<>();
 
     /** The last known term of each replica before it stopped. */
@@ -138,7 +138,7 @@ final class ReplicaFaultSchedule {
         TimeUnit.MILLISECONDS.sleep(millis);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not on the class path.
+    @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod is not on the class path.
     private void logStep(String what, Object... which) {
         steps.add("%5d ms  %s"
                 .formatted(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), what.formatted(which)));
@@ -296,8 +296,8 @@ final class ReplicaFaultSchedule {
             int torn = cut.getValue().restoreTorn(own);
             logStep("  %s has torn %d bytes", cut.getKey(), torn);
         }
-        // Restore the links that losePower() cut to keep the stopping replicas from reaching the others. This also
-        // restores any of their links that earlier steps had cut.
+        // losePower() cut all links of these replicas, so that they could not reach the others while stopping. Restore
+        // all their links, including any that earlier steps had cut.
         healthy.forEach(each -> ids.forEach(other -> {
             LinkFaults.restore(each.id(), other);
             LinkFaults.restore(other, each.id());

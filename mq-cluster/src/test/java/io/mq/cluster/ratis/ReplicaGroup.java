@@ -40,14 +40,15 @@ final class ReplicaGroup implements Closeable {
     private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
 
     /**
-     * An entry size that is too large for the segment files under {@link #CONFIG}, so that followers receive the entry
-     * in chunks.
+     * The size of an entry that is sent to followers in chunks. With the limits in {@link #CONFIG}, such an entry is
+     * too large for a Ratis segment file.
      */
     static final int LARGE_ENTRY_BYTES = Payloads.BYTES_MAX + 1;
 
     /**
-     * Journal limits that are higher than the limits given to Ratis. They let a test submit large, chunked entries, as
-     * a node with a higher size limit would.
+     * The limits that a replica's journal uses while Ratis is configured with the lower limits of {@code CONFIG}. The
+     * difference lets a test submit entries so large that they are sent in chunks, as a node with a higher size limit
+     * would.
      */
     private static final RaftJournalConfig WITH_LARGE_ENTRIES = new RaftJournalConfig(4 << 20, 64 << 10, 16 << 20, 4);
 
@@ -102,8 +103,8 @@ final class ReplicaGroup implements Closeable {
         }
 
         /**
-         * Returns the persisted term. It can be lower than the term in memory, but never lower than a term that was
-         * sent to other replicas.
+         * Returns the term that is stored on disk. It can lag behind the term in memory, but a replica always stores a
+         * term before sending it to other replicas.
          */
         long termOnDisk() {
             try {

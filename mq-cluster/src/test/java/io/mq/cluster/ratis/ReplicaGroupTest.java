@@ -170,8 +170,8 @@ class ReplicaGroupTest {
     }
 
     /**
-     * The replica reopens its log without a checkpoint. It then takes its first checkpoint before it has received a
-     * commit index.
+     * A follower that has never taken a checkpoint reopens its log. It takes its first checkpoint immediately
+     * afterwards, before the leader has sent it the commit index.
      */
     @Test
     void replicationContinuesWhenCheckpointImmediatelyFollowsReopen() throws IOException {
@@ -213,8 +213,8 @@ class ReplicaGroupTest {
     }
 
     /**
-     * Ratis purges only after taking a snapshot, and skips the snapshot if its latest one covers all applied entries.
-     * An idle follower must purge its log nevertheless.
+     * Ratis purges its log only right after it takes a snapshot, and it takes no snapshot unless entries were applied
+     * since the previous one. An idle follower applies no entries, but must still purge its log.
      */
     @Test
     void idleFollowerPurgesCheckpointedEntries() throws IOException {

@@ -211,7 +211,7 @@ class ReplicaSafetyTest {
         group.isolate(second);
         assertThat(end(third)).isEqualTo(end);
 
-        // The third replica re-elects the first, and receives only the entries of the earlier term.
+        // The first replica is re-elected with the third's vote. Only the entries of the earlier term reach the third.
         LinkFaults.restore(third.id(), first.id());
         LinkFaults.cutEntries(first.id(), third.id(), request -> hasEntryAfter(earlier, request));
         await().atMost(SOON).until(() -> end(third) > end + 1);
@@ -222,7 +222,8 @@ class ReplicaSafetyTest {
                 .until(() -> first.machine().applied().size() == 1
                         && third.machine().applied().size() == 1);
 
-        // The third replica elects the second, and discards the entries that it got from the first.
+        // The second replica wins an election with the third's vote. The third then discards the entries that it got
+        // from the first.
         group.isolate(first);
         LinkFaults.restore(second.id(), third.id());
         LinkFaults.restore(third.id(), second.id());

@@ -147,7 +147,7 @@ final class SingleReplica {
         }
     }
 
-    /** A stub for a journal that only applies entries. */
+    /** A stub Raft log for a journal that only applies existing entries and never proposes new ones. */
     private static final class NoLog implements RaftLog {
         @Override
         public void propose(Proposal proposal) {

@@ -26,7 +26,7 @@ class SnapshotInstallationTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** The duration of two heartbeat intervals. */
+    /** A wait that is long enough for two heartbeats. */
     private static final Duration A_WHILE = ReplicaGroup.ELECTION_TIMEOUT;
 
     @TempDir

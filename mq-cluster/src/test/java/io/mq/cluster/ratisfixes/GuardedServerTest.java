@@ -103,7 +103,7 @@ class GuardedServerTest {
         assertThat(asked).isEmpty();
     }
 
-    /** Requests must be rejected, because Ratis fails to open a log that receives a request at that moment. */
+    /** Ratis fails to open a log if a request arrives while the log is opening, so such requests must be rejected. */
     @Test
     void rejectsRequestsWhileLogIsNotOpen() throws IOException {
         isTakingRequests = false;

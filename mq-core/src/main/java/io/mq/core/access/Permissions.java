@@ -119,11 +119,11 @@ public final class Permissions {
     }
 
     /**
-     * Returns the name patterns of the caller's allow rules and token limits. To find out whether an operation is
-     * allowed on at least one resource, check the operation with each pattern as if it were a resource name.
+     * Returns sample resource names for checking whether the caller may perform an operation on at least one resource.
+     * The samples are the name patterns of the caller's allow rules and token limits.
      *
-     * <p>A prefix pattern keeps its {@code *}. For example, {@code orders*} is returned instead of {@code orders}, so
-     * that a deny rule for only the topic {@code orders} does not make the whole prefix look denied.
+     * <p>A prefix pattern keeps its {@code *}. If {@code orders*} were shortened to {@code orders}, a deny rule for
+     * just the topic {@code orders} would make the whole prefix look denied.
      */
     public List<String> examples(Kind kind) {
         return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())

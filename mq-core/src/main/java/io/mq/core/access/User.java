@@ -11,8 +11,9 @@ import java.util.TreeSet;
  * A user account that is stored in mq.
  *
  * @param passwordHash created by {@link Passwords}; empty for a user who signs in only with a certificate or token
- * @param origin for an administrator created by {@code mq secure}, the id of that invocation; empty for other users. A
- *     node compares this id to avoid importing the same administrator twice
+ * @param origin the id of the {@code mq secure} run that created this user as an administrator; empty for other users.
+ *     That command leaves the user in a file for the node to import, and the id tells the node whether it has already
+ *     imported the file
  */
 public record User(String name, Optional<String> passwordHash, Set<String> roles, String origin) {
 

@@ -77,9 +77,9 @@ public final class Backlog {
      * A summary of the backlog, used to plan the next lease command.
      *
      * @param allowance the number of messages that the circuit breaker allows to be leased
-     * @param heldMax the most messages that a consumer may hold if it is to receive the first ready message; see
+     * @param heldMax the limit on unsettled messages for the consumer that receives the first ready message; see
      *     {@link Granted#heldMax}
-     * @param isDue whether there may be timed work: an expired lease, delay or TTL, or the next messages of a redrive
+     * @param isDue whether a lease, delay or TTL may have expired, or a redrive may be ready for its next messages
      */
     public record BacklogSummary(
             long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
@@ -289,9 +289,9 @@ public final class Backlog {
     }
 
     /**
-     * Returns whether the message's record must be copied before retention deletes it. Dead letters need no copy.
-     * Neither do messages that no consumer has tried to process, unless they are blocked by a message that does need a
-     * copy.
+     * Returns whether the message's record must be copied before retention deletes it. That is the case if a consumer
+     * has tried to process the message, if the message is blocked by one that needs a copy, or if the record is itself
+     * a copy. A dead-lettered message needs a copy only in the last case.
      */
     private boolean needsRecord(Slot slot) {
         return slot.attributes().copy().isPresent()
@@ -319,9 +319,9 @@ public final class Backlog {
     }
 
     /**
-     * Called when a partition of the dead-letter topic has been deleted. Drops the dead messages whose dead letters
-     * were in that partition. Messages that were already redriven stay in the queue. If such a message was being read
-     * from its dead letter, it falls back to its record in the source topic, provided that the record still exists.
+     * Updates the backlog after a partition of the dead-letter topic has been deleted. Dead messages whose dead letters
+     * were in that partition are dropped. Redriven messages stay in the queue. Those that took their content from a
+     * deleted dead letter now use their original record in the source topic, if it still exists.
      */
     public synchronized void deadLettersDeleted(PartitionId log) {
         truncated(log, Long.MAX_VALUE);
@@ -442,8 +442,8 @@ public final class Backlog {
     }
 
     /**
-     * Returns how many messages the redrive would have left after adding the given offsets to it. An empty
-     * {@code Optional} means adding all dead and parked messages.
+     * Returns how many messages would be waiting for redrive if the messages at {@code offsets} were selected too. An
+     * empty {@code Optional} stands for all dead and parked messages.
      */
     public synchronized int redriveRemainingWith(Optional<List<Long>> offsets) {
         return job.remainingWith(offsets);

@@ -16,8 +16,9 @@ final class CircuitBreaker {
     private static final long TRIAL_MILLIS = 10_000;
 
     /**
-     * The breaker trips only if at least this many keys have failed, because a few failures suggest bad messages rather
-     * than a broken consumer. If {@code brake_percent + 1} is smaller, that value is used instead.
+     * The minimum number of failed keys that trips the breaker. Fewer failures suggest bad messages rather than a
+     * broken consumer. If the group's failure rate threshold ({@code brake_percent}) is below this number, the minimum
+     * is {@code brake_percent + 1} instead.
      */
     private static final int FAILED_KEYS_MIN = 10;
 
@@ -35,10 +36,10 @@ final class CircuitBreaker {
     private final Map<Long, Boolean> recent = new LinkedHashMap<>();
 
     /**
-     * The number of acks that preceded the outcomes in {@link #recent}. A healthy queue only counts its acks here,
-     * without tracking their keys. The failure rate treats each of these acks as one successful key, so a few bad
-     * messages after many good ones do not trip the breaker. Each outcome added to {@code recent} replaces one of these
-     * acks, so {@code earlierAcks + recent.size() <= KEYS}.
+     * The number of acks before the first failure in {@link #recent}. While nothing fails, the breaker only counts acks
+     * and does not track their keys. Each counted ack enters the failure rate as one successful key, so that a few bad
+     * messages after many good ones do not trip the breaker. The count drops by one for each outcome added to
+     * {@code recent}, so that {@code earlierAcks + recent.size() <= KEYS}.
      */
     private int earlierAcks;
 

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
  */
 class CompactAttributes {
     /**
-     * The heap size of an instance without an expiry time. A message without attributes can grow by only this much,
-     * because a message never gains an expiry time after it has entered the backlog.
+     * The heap size of an instance without an expiry time. This is also the most that a slot without attributes can
+     * grow by gaining them, because an expiry time is set only when a message enters the backlog.
      */
     static final int HEAP_BYTES = 32;
 

@@ -24,8 +24,8 @@ final class History {
     private final Map<DeliveryState, Long> totals = new EnumMap<>(DeliveryState.class);
 
     /**
-     * The final state of every message from this offset on is known. For lower offsets, the entries in {@code ranges}
-     * may have been evicted.
+     * The lowest offset from which the history is complete. The final state of an earlier message may be unknown,
+     * because old entries are evicted from {@code ranges}.
      */
     private long completeFrom;
 

@@ -23,8 +23,9 @@ final class KeyOrder {
         int leased;
 
         /**
-         * The slot just before the last change to this list, or null. The search for the next insertion point starts
-         * here, so that a redrive need not scan the whole list for each message.
+         * The most recently inserted slot or, after a removal, the predecessor of the removed slot. May be null. The
+         * search for the next insertion point starts here, so that a redrive need not scan the whole list for each
+         * message.
          */
         Slot recent;
     }
@@ -33,8 +34,8 @@ final class KeyOrder {
     KeyOrder(Slots slots) {
         this.slots = slots;
         if (slots.isEmpty()) {
-            // Return early, because empty backlogs are created often: once for each query about a partition that the
-            // group has not read yet.
+            // Skip the scan as an optimization. Empty backlogs are created often: once for each query about a partition
+            // that the group has not read yet.
             return;
         }
         slots.all().filter(slot -> !slot.status.isDead()).forEach(slot -> {

@@ -41,8 +41,8 @@ final class RedriveJob {
     private long intervalNanos = 1;
 
     /**
-     * The time from which the rate limiter counts. Each full {@code intervalNanos} since this time allows one more
-     * message to be redriven. Redriving messages moves this time forward.
+     * The rate limiter's reference time. One message may be redriven for each full {@code intervalNanos} that has
+     * elapsed since this time. Redriving the messages uses up those intervals, and advances this time past them.
      */
     private long usedUntilNanos;
 
@@ -96,8 +96,8 @@ final class RedriveJob {
     }
 
     /**
-     * Returns how many messages the redrive would have left after adding the given offsets to it. An empty
-     * {@code Optional} means adding all dead and parked messages.
+     * Returns how many messages would be waiting for redrive if the messages at {@code offsets} were selected too. An
+     * empty {@code Optional} stands for all dead and parked messages.
      */
     int remainingWith(Optional<List<Long>> offsets) {
         if (offsets.isEmpty()) {
@@ -131,8 +131,8 @@ final class RedriveJob {
     }
 
     /**
-     * Returns the rate limiter's balance: the elapsed time that it has not yet spent on messages. The balance is capped
-     * to limit bursts, but the cap always allows at least one message.
+     * Returns the time elapsed since {@code usedUntilNanos}, which determines how many messages may be redriven now.
+     * The result is capped to limit bursts, but the cap is never less than the interval for one message.
      */
     private long unusedNanos(long now) {
         return Math.min(now * NANOS_PER_MILLI - usedUntilNanos, BURST_NANOS + intervalNanos - 1);

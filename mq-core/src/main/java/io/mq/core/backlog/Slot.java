@@ -23,8 +23,8 @@ final class Slot {
     /**
      * The lease on a message.
      *
-     * @param heldCount how many messages the member held in total right after this lease was granted. {@code heldMax}
-     *     uses this number to isolate poison messages.
+     * @param heldCount how many messages the member held in total right after this lease was granted. If the lease
+     *     expires, {@code heldMax} allows the next holder only half as many, to isolate a poison message.
      */
     record Hold(Lease lease, int heldCount) {
         int heapBytes() {

@@ -44,7 +44,7 @@ final class Slots {
     /** For each status, a lower bound on the offsets of the slots with that status. */
     private final long[] floors = new long[STATUSES];
 
-    /** No lease, delay or TTL in this queue runs out before this time. */
+    /** A lower bound on the time at which the next lease, delay or TTL in this queue expires. */
     private long nextDue = Expiry.NEVER;
 
     /** Caches the most recently used page, which the next access usually needs too. May be null. */
@@ -282,9 +282,9 @@ final class Slots {
     }
 
     /**
-     * Returns the current and the peak heap usage of the slots. The peak assumes the worst case in three respects.
-     * Every slot gains attributes. The circuit breaker tracks as many keys as it can. Every dead message is redriven,
-     * and so needs an entry in {@code KeyOrder} again.
+     * Returns the current and the worst-case (peak) heap usage of the slots. The worst case is that every slot gains
+     * attributes, the circuit breaker tracks its maximum number of keys, and every dead message is redriven, which adds
+     * its key to {@code KeyOrder} again.
      */
     Footprint footprint() {
         long used = (long) size * Slot.HEAP_BYTES
@@ -296,7 +296,8 @@ final class Slots {
         long growth = (long) (size - slotsWithAttributes) * CompactAttributes.HEAP_BYTES
                 + (long) Math.min(size, CircuitBreaker.KEYS) * CircuitBreaker.KEY_HEAP_BYTES
                 + (long) deadWithKey * KeyOrder.KEY_HEAP_BYTES;
-        // Slots share equal failure reasons on the heap, but a serialized page stores the reason once per slot.
+        // Count each slot's failure reason separately. Equal reasons share one object on the heap, but a checkpoint
+        // serializes a copy for every slot.
         long packedReasons = 2 * reasonChars;
         return new Footprint(
                 used,

@@ -21,7 +21,10 @@ public interface NodeMembership {
     /** Returns this node's name in the cluster. */
     String nodeId();
 
-    /** Passes the ids of this node's master keys to the clustering layer. The broker calls this method first. */
+    /**
+     * Passes the ids of this node's master keys to the clustering layer. Called at startup, before any shard is
+     * recovered.
+     */
     void setMasterKeyIds(Set<Long> ids);
 
     /** Returns the number of shards in the cluster. */

@@ -24,7 +24,7 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         REJECT,
         RENEW,
         PARK,
-        /** Drops a leased message that does not pass the group's filter on this delivery attempt. */
+        /** Drops a leased message that turned out not to match the group's filter when it was read for delivery. */
         FILTER,
         /** Drops a leased message whose record is no longer in the log. */
         MISS,
@@ -34,7 +34,7 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         FREE,
         /** Drops a message that is not currently leased. Needs no lease. */
         SKIP,
-        /** Like {@code SKIP}, but applies only to a dead-lettered message. */
+        /** Like {@code SKIP}, but applies only to a dead message. */
         DISCARD_DEAD,
         /** Like {@code SKIP}, but applies only to a parked message. */
         DISCARD_PARKED

@@ -12,8 +12,8 @@ import java.util.Optional;
  * Publishes or cancels scheduled messages. Returns false and does nothing if any of the messages is no longer pending.
  *
  * @param batch the messages to append to the partition, or empty to cancel them
- * @param pages the new earliest due times of the affected delay index pages. Only pages whose due times are on disk are
- *     listed, because the state machine can compute the value for the other pages.
+ * @param pages the earliest remaining due time for each affected {@code DelayIndex} page that keeps its due times on
+ *     disk. For pages on the heap, the state machine computes that time itself.
  */
 public record UnscheduleCommand(
         PartitionId partition, List<Place> messages, Optional<RecordBatch> batch, List<NextDue> pages)

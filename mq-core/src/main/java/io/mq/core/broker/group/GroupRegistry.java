@@ -72,7 +72,7 @@ public final class GroupRegistry {
     public void sweep() {
         Shard catalog = shards.catalog();
         // Delete nothing while a shard is installing a snapshot, because the shard's offsets are temporarily missing.
-        // The feature level check detects an installation, which also resets the shard's feature level.
+        // An installation also resets the shard's feature level, so haveLevel() is false during that time.
         boolean canSweep = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
         Set<GroupRecord> empty = catalog.state()
                 .groups()

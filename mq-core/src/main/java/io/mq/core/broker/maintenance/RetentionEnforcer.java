@@ -83,9 +83,10 @@ final class RetentionEnforcer {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
-        // Advance the log start in two steps. First, advance only to the first message that a queue group still needs.
-        // Then copy the needed messages to a side log, and advance to newStart. Requesting newStart right away would
-        // make the groups drop their ready messages below newStart, even if the log start could not move that far.
+        // Advance the log start in two steps: now to the first message that a queue group still needs, and to newStart
+        // after the needed messages have been copied to a side log. If newStart were requested right away, the log
+        // would still stop at the first needed message, but the groups would already drop all their ready messages
+        // below newStart.
         long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
         if (free > log.start()) {
             advance(shard, id, free);

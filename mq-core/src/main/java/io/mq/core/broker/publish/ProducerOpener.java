@@ -125,8 +125,9 @@ final class ProducerOpener {
         int later = Integer.parseInt(fenced.metadata().get("epoch"));
         return shards.catalog().barriers().pass().thenCompose(done -> {
             if (epochInCatalog(attempt.producerId) >= later) {
-                // The catalog knows the later epoch too, so a concurrent request has just started that epoch. Do not
-                // retry: the client may be using that epoch by now, and a retry would fence it.
+                // The catalog already has the epoch that the shard reported, so a concurrent request has just started
+                // that epoch. Do not retry: the client may be using the epoch by now, and a retry would fence the
+                // client.
                 return CompletableFuture.failedFuture(failure);
             }
             return shards.catalog()

@@ -27,8 +27,8 @@ public final class FeatureLevelUpgrader {
     private final LongSupplier nanoClock;
 
     /**
-     * Maps the number of each shard that this node leads to the start of its upgrade delay. The delay starts when all
-     * nodes support the newest feature level.
+     * For each shard that this node leads, the time since which all nodes have supported the newest feature level. The
+     * upgrade delay counts from that time. Keyed by shard number.
      */
     private final Map<Integer, Long> supportedSince = new HashMap<>();
 
@@ -75,9 +75,9 @@ public final class FeatureLevelUpgrader {
     }
 
     /**
-     * Raises the feature level immediately if the cluster has never had a topic. Called before a topic is created,
-     * because only a cluster without data may skip the upgrade delay, and the periodic {@link #step} may not have run
-     * yet. The returned future never fails.
+     * Raises the feature level without the upgrade delay if the cluster has never had a topic. Called before a topic is
+     * created, which is the last chance to skip the delay. The periodic {@link #step} does the same, but may not have
+     * run yet. The returned future never fails.
      */
     public CompletableFuture<Void> raiseIfNew() {
         Shard catalog = shards.catalog();

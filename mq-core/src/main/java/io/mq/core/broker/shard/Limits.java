@@ -25,7 +25,7 @@ public record Limits(
         int producersMax,
         int producerPartitionsMax) {
 
-    /** The lower bound of the batch size limit. It applies if the maximum message size is configured to be smaller. */
+    /** The size that a batch may always have, even if the configured maximum message size is smaller. */
     private static final int BATCH_BYTES = 1 << 20;
 
     /** A generous allowance for the command header and batch header around a message. */

@@ -43,8 +43,9 @@ public final class MetadataMemory {
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
     /**
-     * Before admitting a command that adds more than this many bytes of metadata, measure the stored metadata again.
-     * The last periodic measurement may miss recent additions, for example those made by a previous leader.
+     * The most metadata, in bytes, that a command may add on the basis of the last periodic measurement. A larger
+     * addition triggers a new measurement, because the last one may miss recent changes, such as those made by a
+     * previous leader.
      */
     private static final int UNMEASURED_BYTES_MAX = 16 << 10;
 

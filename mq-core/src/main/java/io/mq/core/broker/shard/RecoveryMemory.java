@@ -191,8 +191,8 @@ public final class RecoveryMemory {
                     .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
                     .sum();
             if (bytes > allowedBytes) {
-                // The number of Raft entries still to apply is unknown, so recommend a heap for twice the current
-                // state's size.
+                // Recommend a heap for twice the current state, because an unknown number of Raft entries remain to be
+                // applied.
                 throw tooSmall(2 * bytes);
             }
             headroomBytes = Math.max((allowedBytes - bytes) / guarded.size(), allowedBytes / 64);
