@@ -46,7 +46,10 @@ public record TopicSettings(
                 retention, retentionBytes, messageBytesMax, validateCompressed, Optional.of(time), keepUnsettled);
     }
 
-    /** Returns a copy that sets whether retention keeps messages that a queue group has not settled. */
+    /**
+     * Returns a copy with this value for {@code keepUnsettled}. If true, retention keeps the messages that a queue
+     * group has not settled.
+     */
     public TopicSettings withKeepUnsettled(boolean keep) {
         return new TopicSettings(
                 retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that listeners and callbacks can block without a deadlock, even on futures that the client returns. */
 class BlockingCallbacksTest extends WithRealBroker {
 
-    /** A number of partitions or consumers that exceeds a consumer's listener thread limit on any machine. */
+    /** Twice a consumer's listener thread limit on this machine. Tests use this many partitions or consumers. */
     private static final int MANY = 2 * Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private void fill(String topic, int partitions, int messagesEach) {

@@ -314,7 +314,8 @@ class ConsumerTest {
         assertThat(groups.credits()).hasSize(1);
         assertThat(poll(consumer, 990)).isEqualTo(numbered(10, 1000));
         List<Credit> credits = groups.credits();
-        // Each grant renews at least half of the credit, and never more than was consumed.
+        // Each grant after the first exceeds half of the 100-message window. In total, the consumer grants no more than
+        // the initial window plus the 1,000 messages that it consumed.
         assertThat(credits.stream().skip(1)).isNotEmpty().allMatch(credit -> credit.getMessages() > 50);
         assertThat(credits.stream().mapToLong(Credit::getMessages).sum()).isBetween(1000L, 1100L);
     }

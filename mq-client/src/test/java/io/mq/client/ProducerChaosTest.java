@@ -98,8 +98,8 @@ class ProducerChaosTest {
                 confirmed.add("m" + i);
             } else if (future.handle((published, failure) -> ((MqException) failure).isOutcomeUnknown())
                     .join()) {
-                // Accept this message whether or not it is in the log. An attempt may have stored it without a
-                // response, before the fake broker rejected the retry.
+                // The outcome is unknown, so the message may or may not be in the log. For example, the fake broker may
+                // have stored it without responding, and then rejected the retry.
                 uncertain.add("m" + i);
             }
         }

@@ -64,8 +64,8 @@ record ChecksumComparison(Kind kind, long index, Set<String> differing) {
     }
 
     /**
-     * Finds the replicas in {@code others} whose checksums match {@code one}. For each such replica, returns the
-     * highest log index at which it could be compared with {@code one}.
+     * Compares the checksums of one replica with those of each replica in {@code others}. The result has one element
+     * per matching replica: the highest log index for which both replicas have a checksum.
      */
     private static List<Long> agreements(NavigableMap<Long, Long> one, Collection<NavigableMap<Long, Long>> others) {
         return others.stream()

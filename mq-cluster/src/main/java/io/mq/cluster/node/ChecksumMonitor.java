@@ -126,8 +126,8 @@ final class ChecksumMonitor {
 
     private void ask(List<NodeInfo> others) {
         own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
-        // Ask only if this replica has checksums. It records them only from the feature level at which all nodes
-        // understand AskChecksums, so older nodes never receive the request.
+        // Send the request only if this replica has checksums. This also keeps it away from older nodes: replicas
+        // record checksums only once the feature level guarantees that all nodes understand AskChecksums.
         if (!own.isEmpty()) {
             byte[] request = new NodeRequest.AskChecksums(shard).encoded();
             others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));

@@ -112,8 +112,8 @@ public record ClusterConfig(
             return new HostAndPort(address.host(), given.port());
         }
         if (!configuration.isGiven(setting) && address.isLoopback()) {
-            // The setting has its default, so the server listens on all loopback addresses. The cluster address is a
-            // loopback address too, so announce its host.
+            // The setting is not configured, so the server listens on all loopback addresses. The host of the cluster
+            // address is one of them, so other nodes can reach the server there.
             return new HostAndPort(address.host(), given.port());
         }
         if (given.isLoopback() && !address.isLoopback()) {

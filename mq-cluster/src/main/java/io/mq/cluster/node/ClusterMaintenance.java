@@ -206,8 +206,8 @@ final class ClusterMaintenance {
             saveIdentity(current.with(Standing.MEMBER));
         }
         reconnectReturnedNodes(members);
-        // Consider only nodes that hold a replica. A removed node may still be first in the JGroups view. It would then
-        // count as the cluster coordinator, but do none of the coordinator's work.
+        // Leave out nodes without a replica. The first node in this list becomes the cluster coordinator, and a removed
+        // node that is still in the JGroups view would do none of the coordinator's work.
         List<NodeInfo> replicaNodes = members.stream()
                 .filter(node -> open.values().stream()
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
@@ -218,8 +218,8 @@ final class ClusterMaintenance {
     }
 
     /**
-     * Returns the shards from which this node may have been removed. These are shards that it has joined, but where it
-     * now knows no leader or is no longer a running replica.
+     * Returns the shards from which this node may have been removed. A shard qualifies if this node has joined it, but
+     * now knows no leader, has closed the Raft log, or is no longer listed as a replica.
      */
     private Set<String> shardsWithoutLeader(Map<String, ShardStatus> open, boolean isMember) {
         return shards.stream()

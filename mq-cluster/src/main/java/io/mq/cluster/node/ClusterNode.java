@@ -87,10 +87,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private volatile BrokerStatus status;
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
-    /**
-     * Null until this node has connected to the other nodes during startup. The three fields below are also null until
-     * that stage.
-     */
+    /** This field and the next three are null until this node has connected to the other nodes during startup. */
     private volatile Peers peers;
 
     private volatile ClusterMaintenance maintenance;

@@ -163,8 +163,8 @@ final class NodeRequestHandler {
     }
 
     /**
-     * Starts an election only if this node also sees the leader as unreachable or unhealthy. An election would depose a
-     * healthy leader.
+     * Starts an election, but only if this node agrees that the leader is unreachable or unhealthy. The check is needed
+     * because an election would depose even a healthy leader.
      */
     private void startElection(NodeRequest.StartElection election) throws IOException {
         if (node.present().stream().noneMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {

@@ -91,8 +91,9 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
     }
 
     /**
-     * Returns whether the shard keeps a majority without the replica {@code peerId}. That is the case if the other
-     * voters that responded are more than half of {@code votersThen}, the number of voters after the planned change.
+     * Returns whether the shard would still have a majority without the replica {@code peerId}. Counts the other voters
+     * that responded, and checks that they exceed half of {@code votersThen}, the number of voters after the planned
+     * change.
      */
     boolean hasMajorityWithout(String shard, String peerId, int votersThen) {
         long answering = states.keySet().stream()

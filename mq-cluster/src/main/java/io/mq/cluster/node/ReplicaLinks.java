@@ -26,10 +26,10 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
     private final Runnable onChange;
 
     /**
-     * @param peers returns null until this node has connected to the other nodes
-     * @param components called only after the Raft log is open
+     * @param peers supplies the connection to the other nodes, or null until this node has connected
+     * @param components supplies the shard's components; called only after the Raft log is open
      * @param snapshots runs snapshot fetches, which can block for a long time
-     * @param onChange must not block
+     * @param onChange runs when the leader, this replica's role or the set of replicas changes; must not block
      */
     ReplicaLinks(
             ShardReplica replica,

@@ -59,15 +59,18 @@ final class ReplicaMaintenance {
     private final Map<String, NodeAddresses> knownAddresses = new HashMap<>();
 
     /**
-     * The last time at which this replica was not waiting for a promotion to voter to take effect. The duration of such
-     * a wait is measured from here.
+     * When this replica began to wait for its promotion to voter to take effect. Reset to the current time while no
+     * promotion is pending, and whenever the Raft log is reopened.
      */
     private long votingNanos;
 
     /** The latest Raft term in which this node saw the shard's leader in the JGroups view. */
     private long seenTerm = -1;
 
-    /** The time at which the leader of {@link #seenTerm} left the view. Empty while that leader is in the view. */
+    /**
+     * When this node noticed that the leader of term {@link #seenTerm} had left the JGroups view. Empty while that
+     * leader is in the view.
+     */
     private OptionalLong lostNanos = OptionalLong.empty();
 
     /**
@@ -125,8 +128,8 @@ final class ReplicaMaintenance {
      * @return the shard's status as this replica sees it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
-        // Do not reopen the open log of a stalled replica. Closing the log waits until all committed entries are
-        // applied, so it would hang.
+        // If the replica is stalled, reopen its log only if the log is already closed. Closing it would hang, because
+        // that waits until all committed entries are applied.
         if (!isStalled || !components.replica().isOpen()) {
             reopenIfNeeded();
         }

@@ -106,8 +106,9 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Takes one leadership away from the node {@code loaded}, using the shortest chain of moves. The chain must end at
-     * a node that leads at least two fewer shards than {@code loaded}. Returns false if there is no such chain.
+     * Reduces the number of shards that the node {@code loaded} leads by one, using the shortest chain of leadership
+     * transfers. The chain must end at a node that leads at least two fewer shards than {@code loaded}. Returns false
+     * if there is no such chain.
      */
     private boolean moveLeaderOff(String loaded) {
         Map<String, Nomination> reachedBy = new HashMap<>();

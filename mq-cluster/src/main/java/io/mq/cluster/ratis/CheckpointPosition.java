@@ -74,7 +74,7 @@ final class CheckpointPosition implements StateMachineStorage {
     }
 
     /**
-     * Reports the last entry that may be purged to Ratis as the new snapshot position.
+     * Advances the snapshot position that Ratis sees to the last entry that may be purged.
      *
      * <p>Does nothing if the checkpoint is ahead of the applied index, because such a checkpoint was fetched from a
      * leader and Ratis has not installed it yet. Also does nothing if the position would move backwards, because Ratis

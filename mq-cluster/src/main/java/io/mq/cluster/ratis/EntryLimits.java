@@ -11,7 +11,7 @@ import org.apache.ratis.util.SizeInBytes;
  * Configures every Ratis limit on the size of a log entry.
  *
  * <p>This node must accept entries that are larger than its own settings allow, because they may come from another node
- * or already be on disk. Most Ratis limits are mere thresholds, so they are set to fit the largest message that any mq
+ * or already be on disk. Most Ratis limits cost no memory, so they are set to fit the largest message that any mq
  * configuration permits. The exception is the limit for entries in segment files. It is kept lower, because Ratis
  * allocates a buffer of that size for each log. Entries above it are stored in {@link LargeEntries}.
  */
@@ -26,10 +26,13 @@ final class EntryLimits {
     /** The minimum size of Ratis's write and send buffers, so that small entries are batched efficiently. */
     private static final int FILE_ENTRY_BYTES_MIN = 4 << 20;
 
-    /** The largest entry that version 0.2.0 could write to a Ratis segment file. */
+    /**
+     * Caps the entry size for which Ratis allocates its buffers, unless the segment files already hold a larger entry.
+     * The value is the size of the largest entry that mq 0.2.0 could write to a segment file.
+     */
     private static final int FILE_ENTRY_BYTES_MAX = 16 << 20;
 
-    /** The framing around an entry in a Ratis segment file. */
+    /** The number of bytes that a Ratis segment file adds to each entry, for its length and checksum. */
     private static final int FRAME_BYTES = 8;
 
     private EntryLimits() {}

@@ -288,8 +288,9 @@ final class LargeEntries implements LargeContents {
     private synchronized boolean storeChunk(LogEntryProto withChunk) throws IOException {
         Path file = file(withChunk);
         boolean isLast = nextOffset(withChunk) == 0;
-        // The complete file may already exist, for example from before a restart. In that case only update its log
-        // index. The index assumed at startup may be too low, and the file would be deleted too early.
+        // If the entry's file is already complete, for example from before a restart, skip the chunk. Still record the
+        // entry's real log index: the estimate made after the restart may be too low, which would cause the file to be
+        // deleted too early.
         if (lastIndexes.replace(file, withChunk.getIndex()) != null) {
             return isLast;
         }

@@ -148,8 +148,9 @@ final class LogFiles {
             Segment segment = segments.get(i);
             long last = lastIndex(segment);
             if (segment.first <= index && index <= last && termOf(segment) != checkpoint.getTerm()) {
-                // The segment's term conflicts with the checkpoint. If the segment ends exactly at the checkpoint, the
-                // later segments came from the new leader, so keep them. Otherwise the whole log is obsolete.
+                // This segment's entry at the checkpoint's index has a different term than the checkpoint. If that
+                // entry is the segment's last, the later segments came from the new leader, so keep them. Otherwise the
+                // whole log is obsolete.
                 return last == index ? i + 1 : segments.size();
             }
         }

@@ -59,7 +59,7 @@ final class PayloadLog {
     /** The files in use, oldest first. This field and those below are confined to the writer thread. */
     private final Deque<PayloadFile> files = new ArrayDeque<>();
 
-    /** The files released by the last purge that have not been recycled yet. */
+    /** The files that the last purge freed and that are still available for reuse. */
     private final Deque<Path> spares = new ArrayDeque<>();
 
     private long lastNumber;

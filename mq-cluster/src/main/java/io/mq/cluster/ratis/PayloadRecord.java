@@ -103,7 +103,7 @@ record PayloadRecord(Path file, long position, TermIndex entry, int length) {
         return TermIndex.valueOf(header.getLong(TERM_AT), header.getLong(INDEX_AT));
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // newHeader() allocates every header.
+    @SuppressWarnings("ByteBufferBackingArray") // Headers are heap buffers from newHeader(), so array() is safe.
     private static int crcOf(ByteBuffer header, ByteString payload) {
         CRC32C crc = new CRC32C();
         crc.update(header.array(), SALT_AT, HEADER_BYTES - SALT_AT);

@@ -54,7 +54,8 @@ public enum ProposalOutcome {
     }
 
     /**
-     * Returns whether the failure is a brief pause, because the leader was just elected or is transferring leadership.
+     * Returns whether the leader rejected the request only temporarily, because it was just elected or is transferring
+     * leadership.
      */
     static boolean isPause(Throwable failure) {
         return failure instanceof LeaderNotReadyException || failure instanceof LeaderSteppingDownException;
@@ -117,7 +118,7 @@ public enum ProposalOutcome {
         return "no leader is known at the moment, so wait for the election";
     }
 
-    @SuppressWarnings("EnumOrdinal") // The ordinal is the released wire format.
+    @SuppressWarnings("EnumOrdinal") // Released versions already send the ordinal to other nodes.
     public byte[] encoded() {
         return new byte[] {(byte) ordinal()};
     }

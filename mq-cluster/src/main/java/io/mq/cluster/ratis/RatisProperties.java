@@ -23,9 +23,9 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProperties {
 
     /**
-     * The combined size of the open segments of all Raft logs. It must be small, because Ratis keeps open segments on
-     * the heap. At 4 MiB, small entries would stay on the heap for half a minute, be copied by each GC, and fill the
-     * old generation.
+     * The combined size of the open segments of all Raft logs. It must be small, because Ratis keeps a segment's
+     * entries on the heap while the segment is open. A 4 MiB segment would take half a minute to fill with small
+     * entries. Meanwhile each GC would copy them, and they would fill the old generation.
      */
     private static final int FILES_BYTES = RaftLog.FILE_BYTES_MAX;
 
@@ -126,8 +126,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.setPurgeGap(properties, 1);
-        // Purge up to the snapshot even if a replica is unreachable, which by default blocks purging on all replicas.
-        // LogRetention decides instead which entries to keep for followers.
+        // Purge up to the snapshot even if a replica is unreachable. By default, one unreachable replica keeps all
+        // replicas from purging. In mq, LogRetention decides which entries to keep for followers.
         Log.setPurgeUptoSnapshotIndex(properties, true);
     }
 }

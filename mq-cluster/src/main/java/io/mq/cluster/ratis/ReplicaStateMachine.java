@@ -82,7 +82,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     /** One callback per follower that wakes its log appender. Empty unless this replica is the leader. */
     private final Set<Runnable> followers = new CopyOnWriteArraySet<>();
 
-    /** Null until Ratis opens the log, as is {@link #division}. */
+    /** This field and {@link #division} are null until Ratis opens the log. */
     private volatile TermHistory terms;
 
     private volatile Division division;
@@ -223,7 +223,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         }
     }
 
-    /** Returns an entry's content as a little-endian buffer, as the journal proposed it. */
+    /** Returns an entry's content as a read-only buffer in little-endian order, the byte order of proposals. */
     static ByteBuffer proposalOf(ByteString content) {
         return content.asReadOnlyByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -233,7 +233,10 @@ final class ReplicaStateMachine extends BaseStateMachine
         return context.contents.large();
     }
 
-    /** Deletes any large-entry file of a proposal that Ratis did not append. */
+    /**
+     * Cleans up after a proposal that Ratis did not append. If the proposal was large enough to get its own file,
+     * deletes that file.
+     */
     void refused(ClientId client, long call) {
         try {
             context.contents.large().deleteRejected(client.toByteString(), call);
@@ -411,9 +414,11 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     /**
-     * Records a fetched snapshot and returns its position. Returns null ("no snapshot needed") if the replica's own log
-     * has been committed up to that position during the fetch. Returning the position would then make Ratis purge
-     * entries that may not be in any local checkpoint.
+     * Records a fetched snapshot and returns its position.
+     *
+     * <p>The replica's commit index may have reached that position during the fetch. In that case, this method returns
+     * null ("no snapshot needed"), because the position would make Ratis purge entries that may not be in any local
+     * checkpoint.
      */
     private TermIndex fetched(LogPosition position) {
         if (position.index() <= division().getRaftLog().getLastCommittedIndex()) {

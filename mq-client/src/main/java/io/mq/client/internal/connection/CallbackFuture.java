@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 public abstract class CallbackFuture<T> extends CompletableFuture<T> {
 
     /**
-     * Returns an internal future that signals when to call {@link #completeIfResolved}. The event loop completes the
-     * internal future when the operation's result may be available.
+     * Returns an internal future that the event loop completes when the operation's result may be available. A blocked
+     * callback waits for that future, and then calls {@link #completeIfResolved}.
      */
     public abstract CompletableFuture<?> resolved();
 

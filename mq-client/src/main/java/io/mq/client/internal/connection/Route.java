@@ -158,8 +158,8 @@ public final class Route {
             }
             case IDLE -> {
                 if (current == channel) {
-                    // A channel in use becomes idle when the server closes the connection. Release the channel. Its
-                    // streams have ended too and will reconnect by themselves.
+                    // The channel was in use and is now idle, so the server has closed the connection. Releasing the
+                    // channel is enough: its streams have ended too, and will reconnect by themselves.
                     channels.release(leader, drop());
                     return;
                 }

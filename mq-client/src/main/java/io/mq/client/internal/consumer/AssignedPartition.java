@@ -108,8 +108,8 @@ public final class AssignedPartition {
      * Returns whether the consumer can keep its position when the server assigns it this partition again after a
      * reconnect. That is safe only if the partition had no other owner and no seek in between.
      *
-     * <p>Another owner would have raised the generation by more than one. A seek shows as a start offset outside the
-     * range that this consumer's own commits explain: from its last confirmed commit to the highest that it has sent.
+     * <p>If there was another owner, the generation has risen by more than one. Without a seek, {@code offset} must lie
+     * between this consumer's last confirmed commit and the highest commit that it has sent.
      */
     boolean isContinuedBy(long nextGeneration, long offset) {
         return nextGeneration == generation + 1

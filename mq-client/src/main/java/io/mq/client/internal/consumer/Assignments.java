@@ -47,7 +47,7 @@ public final class Assignments {
     /**
      * Records that the server has assigned a partition to this consumer.
      *
-     * @param credit the credit counter of the stream on which the partition's messages will arrive
+     * @param credit the credit tracker of the stream on which the partition's messages will arrive
      * @return true if the consumer continues an assignment that it had before a disconnect. The caller must then resend
      *     the pending commits.
      */

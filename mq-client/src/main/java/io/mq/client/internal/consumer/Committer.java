@@ -149,7 +149,10 @@ public final class Committer {
         commits.notSentOn(partition, streams.of(partition)).forEach(this::send);
     }
 
-    /** Fails the commits from earlier streams, because this consumer has lost the partition. */
+    /**
+     * Called when this consumer has lost the partition. Fails the partition's pending commits, except those that were
+     * sent on the current stream.
+     */
     void lost(TopicPartition partition) {
         failAll(commits.removeLost(partition, streams.of(partition)), Errors.partitionLost(partition));
         onCommitCompleted.run();

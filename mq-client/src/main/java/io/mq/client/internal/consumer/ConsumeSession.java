@@ -71,8 +71,9 @@ public final class ConsumeSession
     private Optional<String> consumerId;
 
     /**
-     * Whether the current stream is a reconnect of a consumer without a group. A stream has one start offset for all
-     * partitions, so such a consumer requests the lowest of its positions and skips the messages it already delivered.
+     * Whether this consumer has no group and has reconnected. Such a consumer must tell the server where to resume, but
+     * can give only one offset for all partitions. It therefore requests the lowest of its positions, and skips the
+     * messages that it has already delivered.
      */
     private boolean resumedWithoutGroup;
 

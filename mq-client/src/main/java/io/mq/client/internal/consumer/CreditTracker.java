@@ -22,7 +22,7 @@ final class CreditTracker {
     private long bytes;
 
     /**
-     * Creates the counter for one stream.
+     * Creates the tracker for one stream.
      *
      * @param streams the number of streams among which the consumer's credit is divided
      */
@@ -91,9 +91,10 @@ final class CreditTracker {
     }
 
     /**
-     * Returns a credit grant for the consumed messages and bytes, and resets the counters. A counter can be negative if
-     * a batch larger than the credit window was still buffered when the stream opened. A negative counter is not reset,
-     * so it reduces the next grant.
+     * Returns a credit grant for the consumed messages and bytes, and subtracts the grant from the counters.
+     *
+     * <p>A counter can be negative if a batch larger than the credit window was still buffered when the stream opened.
+     * In that case, nothing is granted for that counter, and the deficit carries over to the next grant.
      */
     private Credit createGrant() {
         Credit credit = Credit.newBuilder()

@@ -36,7 +36,7 @@ public final class ReceiveBuffer {
     /**
      * Buffers the batches, or drops them if they are stale or their partition cannot accept more.
      *
-     * @param credit the credit counter of the stream on which the batches arrived
+     * @param credit the credit tracker of the stream on which the batches arrived
      */
     void receive(ReceivedBatches batches, CreditTracker credit) {
         lock.change(() -> {
@@ -80,8 +80,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Returns whether the stream's paused partitions would stay within their credit limit if they buffered this much
-     * more.
+     * Returns whether the paused partitions that share {@code credit} can buffer the additional messages and bytes
+     * without exceeding their part of the credit window.
      */
     private boolean canPausedBuffer(CreditTracker credit, long moreMessages, long moreBytes) {
         List<AssignedPartition> paused =
@@ -102,8 +102,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * Drops the buffered batches of paused partitions if they use up credit that active partitions need. Considers only
-     * the partitions on the stream that carries the partition {@code name}.
+     * Finds the stream that carries the named partition. If that stream's paused partitions hold credit that its active
+     * partitions need, drops their buffered batches.
      */
     void reclaimPausedCredit(TopicPartition name) {
         lock.run(() -> assignments.findActive(name).ifPresent(partition -> dropPausedBatches(partition.credit)));
@@ -144,8 +144,8 @@ public final class ReceiveBuffer {
     }
 
     /**
-     * The next batch to deliver. If the batch is partly delivered, {@code opened} is set. Otherwise {@code received} is
-     * set.
+     * The next batch to deliver: {@code opened} if the batch is already decoded and partly delivered, and otherwise
+     * {@code received}, the batch as it came from the server.
      */
     private record Next(ConsumedBatch opened, RecordBatch received, long position) {}
 

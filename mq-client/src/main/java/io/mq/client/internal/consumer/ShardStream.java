@@ -97,7 +97,7 @@ final class ShardStream implements ConsumeCall.Owner, ReconnectingStream.Owner<C
         }
     }
 
-    /** Asks the leader to stop sending the partition. The leader still accepts commits for it. */
+    /** Asks the leader to stop sending the partition's messages. The leader still accepts commits for the partition. */
     void stop(AssignedPartition partition) {
         if (stream.isOpen()) {
             stream.currentCall().release(partition.partition, partition.generation);

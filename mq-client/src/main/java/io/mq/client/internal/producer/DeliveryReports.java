@@ -60,8 +60,8 @@ final class DeliveryReports {
     }
 
     /**
-     * Completes the future {@code reported} when all outstanding send callbacks have run. These are the callbacks that
-     * are already queued, and those of the {@code unresolved} batches, which have no result yet.
+     * Completes {@code reported} once two sets of send callbacks have run: those that are already queued, and those of
+     * the {@code unresolved} batches, which are still waiting for a result.
      */
     void whenReported(List<PendingBatch> unresolved, CompletableFuture<Void> reported) {
         AtomicInteger left = new AtomicInteger(unresolved.size() + 1);

@@ -26,8 +26,8 @@ final class FrameStream extends InputStream implements Drainable, KnownLength {
     private static final int DURABILITY = 4;
 
     /**
-     * The size of the protobuf tag and length with which an encoded batch starts. That tag is for field 1, but a
-     * publish frame holds its batch in field 3. So these bytes are skipped, and a new tag and length are written.
+     * The number of bytes to skip at the start of an encoded batch. They hold a protobuf tag and length that mark the
+     * batch as field 1. A publish frame needs the batch in field 3, so this class writes its own tag and length.
      */
     private static final int STORED_FRAME_BYTES = 5;
 

@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 public final class KeylessPartitioner {
 
     /**
-     * The partitioner moves to the next partition after at most an eighth of the producer's unacknowledged bytes. This
-     * spreads a burst over several partitions, and therefore over several consumers.
+     * Limits a turn (the consecutive messages sent to one partition) to the producer's unacknowledged bytes divided by
+     * this number. This spreads a burst over several partitions, and therefore over several consumers.
      */
     private static final int TURNS_UNCONFIRMED = 8;
 

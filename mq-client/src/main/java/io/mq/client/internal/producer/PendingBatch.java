@@ -27,7 +27,7 @@ final class PendingBatch {
     @FunctionalInterface
     interface Outcome {
 
-        /** An outcome that reports nothing, for a batch that has no result yet or was split in two. */
+        /** An outcome that calls no callback. Used for a batch that has no result yet or was split in two. */
         Outcome NONE = (index, callback) -> {};
 
         /** Reports the result to the callback of the message at this index. */

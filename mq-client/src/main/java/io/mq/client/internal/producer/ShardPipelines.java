@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 public final class ShardPipelines implements PublishPipeline.Owner {
 
     /**
-     * The increment of the SplitMix64 generator, which derives the per-shard producer ids: 2^64 over the golden ratio.
+     * The increment of the SplitMix64 generator, equal to 2^64 divided by the golden ratio. Used to derive the
+     * per-shard producer ids.
      */
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 

@@ -210,8 +210,9 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     }
 
     /**
-     * Returns whether a fencing error can be explained by a call that this stream recently abandoned, and that reached
-     * the server late. Each abandoned call explains at most one error.
+     * Returns whether this stream may have fenced itself. That can happen when a call that it recently abandoned
+     * reaches the server late and fences the current call. An abandoned call can do so only once, so a true result also
+     * forgets one abandoned call.
      */
     public boolean tryAttributeToAbandonedCall() {
         expireAbandonedCalls();

@@ -20,7 +20,8 @@ public final class ProtoEnums {
             case WRITTEN -> Optional.of(Durability.WRITTEN);
             case FSYNCED -> Optional.of(Durability.FSYNCED);
             case REPLICATED -> Optional.of(Durability.REPLICATED);
-            // Levels added by newer servers are stronger, so report the strongest level that this client knows.
+            // A durability level that only a newer server knows is stronger than all levels above. Report the strongest
+            // level that this client knows.
             case UNRECOGNIZED -> Optional.of(Durability.REPLICATED);
             case DURABILITY_UNSPECIFIED -> Optional.empty();
         };

@@ -40,7 +40,8 @@ final class HeldLeases implements Settler.Owner {
     private long arrived;
 
     /**
-     * Leases are numbered in order of arrival. Those with a number below this one arrived before the last disconnect.
+     * The number given to the first lease that arrives after the latest disconnect. Leases with lower numbers came from
+     * earlier streams.
      */
     private long firstOfStream;
 
@@ -133,9 +134,9 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Returns this message and the later messages with the same key to the server, unless the listener has already
-     * started on them. This preserves key order after a failure: the later messages must not be processed before the
-     * failed message is redelivered.
+     * Releases {@code first} and the following leases with the same key, except those whose messages have already been
+     * passed to the listener. This preserves key order after a failure: the later messages must not be processed before
+     * the failed message is redelivered.
      */
     private void dropFrom(Lease first) {
         for (Lease lease = first; lease != null; lease = lease.successor) {
@@ -148,7 +149,7 @@ final class HeldLeases implements Settler.Owner {
     }
 
     /**
-     * Returns the message to the server with a release, unless the listener has already started on it.
+     * Queues a release of the lease, unless its message has already been passed to the listener.
      *
      * <p>After a failure, the server has usually taken back the key's later messages by itself, but not always. Suppose
      * that messages A and B have the same key. The server applies the ack of A, the response is lost, and the server
@@ -182,7 +183,7 @@ final class HeldLeases implements Settler.Owner {
         return held.isEmpty();
     }
 
-    /** Abandons all leases, and reports a settlement failure for each message that the listener has started. */
+    /** Abandons all leases, and reports a settlement failure for each message that was passed to the listener. */
     void abandonAll(MqException why) {
         settler.interrupted();
         dropAllUnstarted();

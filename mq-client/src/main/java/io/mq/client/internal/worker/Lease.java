@@ -17,7 +17,7 @@ final class Lease {
     private enum Phase {
         WAITING,
         /**
-         * A listener thread was ready to start the message, but the lease may have expired. The message waits for a
+         * The message's turn has come, but its lease may have expired. It is passed to the listener only after a
          * successful renewal.
          */
         IN_DOUBT,
@@ -78,7 +78,9 @@ final class Lease {
         return phase == Phase.BEGUN;
     }
 
-    /** Prevents the listener from starting the message. Returns false if the message was already started or dropped. */
+    /**
+     * Keeps the message from being passed to the listener. Returns false if it has already been passed on or dropped.
+     */
     synchronized boolean tryDrop() {
         if (phase == Phase.BEGUN || phase == Phase.DROPPED) {
             return false;

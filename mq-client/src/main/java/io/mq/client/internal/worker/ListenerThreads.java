@@ -104,7 +104,7 @@ final class ListenerThreads {
         return isListening.get();
     }
 
-    /** Stops starting new messages. Running listeners continue. */
+    /** Stops passing messages to the listener. Listener calls that are in progress continue. */
     void stop() {
         stopped = true;
     }

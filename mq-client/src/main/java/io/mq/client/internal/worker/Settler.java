@@ -82,7 +82,7 @@ final class Settler {
     private final Map<String, Frame> inFlight = new HashMap<>();
 
     /**
-     * Creates a settlement sender.
+     * Creates a settler.
      *
      * @param onRetry runs when a retry backoff has ended and {@link #send} should be called again
      */

@@ -230,9 +230,9 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         heartbeatMonitor.stop();
         renewals.cancel();
         inheritedRenewal.cancel();
-        // Close the call gracefully only if all leases are settled, and cancel it otherwise. After a graceful close,
-        // the server requeues unsettled messages without counting an attempt. A message that makes every listener hang
-        // would then never be dead-lettered.
+        // If any lease is unsettled, cancel the call, so that the server counts a delivery attempt for its message. A
+        // graceful close would requeue the message without counting one, so a message that makes every listener hang
+        // would never be dead-lettered.
         stream.close(why, leases.isEmpty());
         leases.abandonAll(why);
         threads.close();
