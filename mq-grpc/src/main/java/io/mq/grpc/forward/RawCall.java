@@ -78,6 +78,11 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
         }
 
         @Override
+        public void onEvent(Object event) {
+            listener.onEvent(event);
+        }
+
+        @Override
         public void onReady() {
             listener.onReady();
         }
@@ -123,6 +128,11 @@ final class RawCall<Q, A> extends ServerCall<Q, A> {
     @Override
     public void setOnReadyThreshold(int bytes) {
         raw.setOnReadyThreshold(bytes);
+    }
+
+    @Override
+    public void triggerEvent(Object event) {
+        raw.triggerEvent(event);
     }
 
     @Override
