@@ -134,7 +134,7 @@ final class ClusterMaintenance {
         }
     }
 
-    /** Logs and reports a failed step. The next step retries. */
+    /** Logs a failed maintenance run and records it as the node's current problem. The next periodic run retries. */
     void failed(Exception e) {
         String text = "cluster maintenance failed and will be retried: %s"
                 .formatted(e.getMessage() == null ? e : e.getMessage());

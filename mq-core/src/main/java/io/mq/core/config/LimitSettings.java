@@ -89,7 +89,7 @@ public final class LimitSettings {
             "64MiB",
             SettingGroup.MIB,
             4 * SettingGroup.GIB,
-            "If set, caps each memory share for requests, responses and commands in flight. When a share is full, calls wait or are rejected (BROKER_BUSY). If unset, the shares depend only on the heap size.");
+            "If set, caps each memory share for requests, responses and commands in flight. When a share is full, calls wait or are rejected (BROKER_BUSY). If unset, the shares grow with the heap, up to 256 MiB each.");
 
     private LimitSettings() {}
 }

@@ -1,7 +1,8 @@
 package io.mq.core.message;
 
 /**
- * Identifies a partition of a topic, or a side log of a partition.
+ * Identifies a partition of a topic, or one of its side logs. A side log is an internal log that belongs to a
+ * partition and holds, for example, its scheduled messages.
  *
  * @param topicId the topic's id in the catalog. Ids are never reused, so a topic that is deleted and recreated with the
  *     same name has a different id.

@@ -33,8 +33,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DueMessages {
     /**
-     * The maximum number of pages per delay index that one call to {@code publish} writes to disk. A page's due times
-     * move from the heap to disk once the page is full.
+     * To free memory, {@code publish} also writes the full pages of each delay index to disk. This is the maximum
+     * number of pages that one call writes for one index.
      */
     private static final int PAGES_MAX = 64;
 

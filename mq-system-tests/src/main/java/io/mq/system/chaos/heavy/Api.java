@@ -68,7 +68,7 @@ final class Api implements Closeable {
                 .build();
     }
 
-    /** Runs gRPC or REST calls, and throws a {@link FailedCall} for a failure of either kind. */
+    /** Runs the calls, and converts a gRPC error to a {@link FailedCall}, which REST calls already throw. */
     static <T> T attempt(Supplier<T> calls) {
         try {
             return calls.get();
