@@ -182,15 +182,8 @@ public final class BrokerMaintenance {
     }
 
     public static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (IOException | RuntimeException e) {
-                // Only log the failure, because the next run may succeed. An uncaught exception would silently cancel
-                // all later runs.
-                LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e);
-            }
-        };
+        Runnable guarded = new GuardedTask(
+                task, interval, e -> LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e));
         var unused =
                 scheduler.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
