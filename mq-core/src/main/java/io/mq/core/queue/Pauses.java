@@ -71,7 +71,7 @@ final class Pauses {
         return paused(
                 topic,
                 queue,
-                "the circuit breaker is open because most recent keys have failed permanently. One message is tried every 10 s; fix the consumer, or reset the circuit breaker by starting or resuming a redrive");
+                "the circuit breaker is open because most recent messages have failed permanently. One message is tried every 10 s; fix the consumer, or reset the circuit breaker by starting or resuming a redrive (mq dead-letters redrive)");
     }
 
     private static String paused(Topic topic, QueueId queue, String why) {

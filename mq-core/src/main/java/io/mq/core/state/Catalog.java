@@ -69,7 +69,7 @@ public final class Catalog implements StatePart {
     static BrokerException notFound(String field, String name) {
         return BrokerException.of(
                 Reason.TOPIC_NOT_FOUND,
-                "topic '%s' does not exist; create it with CreateTopic"
+                "topic '%s' does not exist; create it with CreateTopic or POST /api/v1/topics"
                         .formatted(Names.requireValid(field, name, Names.CHARS_MAX)),
                 Map.of("topic", name));
     }
@@ -146,7 +146,7 @@ public final class Catalog implements StatePart {
         }
         throw BrokerException.of(
                 Reason.TOPIC_EXISTS,
-                "topic '%s' exists with %d partitions, and its partition count or config differs from the request; use AlterTopic to change them"
+                "topic '%s' exists with %d partitions, and its partition count or config differs from the request; change them with AlterTopic or PATCH /api/v1/topics/{topic}"
                         .formatted(present.name(), present.partitions()),
                 Map.of("topic", present.name(), "partitions", Integer.toString(present.partitions())));
     }

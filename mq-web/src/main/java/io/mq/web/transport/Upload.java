@@ -64,7 +64,7 @@ final class Upload {
         if (!isRefused() && Math.max(declaredBytes, receivedBytes) > bytesMax) {
             refuse(BrokerException.of(
                     Reason.MESSAGE_TOO_LARGE,
-                    "the body has more than %d bytes; send less or raise mq.limits.message-bytes-max"
+                    "the body has more than %d bytes, the limit for the largest message in JSON; send less or raise mq.limits.message-bytes-max"
                             .formatted(bytesMax),
                     Map.of("max", Long.toString(bytesMax))));
         }

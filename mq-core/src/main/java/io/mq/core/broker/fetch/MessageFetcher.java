@@ -245,7 +245,8 @@ public final class MessageFetcher {
         } catch (OffsetOutOfRangeException e) {
             throw BrokerException.of(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    "%s; request an offset in this range".formatted(e.getMessage()),
+                    "%s; request an offset in this range, whose end is the offset of the next message"
+                            .formatted(e.getMessage()),
                     Map.of("start", Long.toString(e.start()), "end", Long.toString(e.end())));
         } catch (IOException e) {
             throw context.unreadable(e);

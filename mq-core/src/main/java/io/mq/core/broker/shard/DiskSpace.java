@@ -115,13 +115,18 @@ public final class DiskSpace {
     }
 
     private BrokerException full() {
+        String caveat = usableBytes < CHECKPOINT_BYTES
+                ? ". mq needs up to %d MiB free to delete its own files, so first remove other files or enlarge the disk"
+                        .formatted(CHECKPOINT_BYTES >> 20)
+                : "";
         return BrokerException.of(
                         Reason.DISK_FULL,
-                        "the broker's disk has %d bytes free, of which %d are reserved (mq.storage.free-bytes-min) and up to %d are needed for writes in progress; shorten retention, delete topics, or add space"
+                        "the broker's disk has %d bytes free, but needs %d (mq.storage.free-bytes-min) plus %d for writes in progress; shorten retention, delete topics, or add space%s"
                                 .formatted(
                                         usableBytes,
                                         freeBytesMin,
-                                        COPIES * (acceptedBytes.get() + previousAcceptedBytes)),
+                                        COPIES * (acceptedBytes.get() + previousAcceptedBytes),
+                                        caveat),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }
