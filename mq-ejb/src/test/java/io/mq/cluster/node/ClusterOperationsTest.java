@@ -110,7 +110,7 @@ class ClusterOperationsTest {
     }
 
     private String leader() {
-        return leader(cluster.describe());
+        return cluster.leaderId(0);
     }
 
     private static String leader(ClusterDescription description) {

@@ -38,7 +38,7 @@ class DamagedMessagesTest {
     }
 
     private static String leader(LocalCluster cluster) {
-        return cluster.describe().shards().get(0).leader().orElseThrow();
+        return cluster.leaderId(0);
     }
 
     private static Path segment(Path data) throws IOException {

@@ -40,7 +40,7 @@ class FullDiskTest {
     }
 
     private static void stoppingLeaderHandsOverToTheNodeWithDiskSpace(LocalCluster cluster) throws IOException {
-        String stopped = leader(cluster).orElseThrow();
+        String stopped = cluster.leaderId(0);
         String other = stopped.equals("n2") ? "n3" : "n2";
         cluster.stop(stopped);
         Optional<String> next = await().atMost(SOON)

@@ -128,7 +128,7 @@ class GroupStartTest {
                         .hasSize(PARTITIONS)
                         .allMatch(position -> position.isPresent()));
         publishToAll("new");
-        cluster.stop(cluster.describe().shards().get(0).leader().orElseThrow());
+        cluster.stop(cluster.leaderId(0));
         RecordingSubscriber next = RecordingSubscriber.unlimited();
         join(StartPosition.LATEST, next);
         awaitPayloads(next, "new0", "new1", "new2", "new3");

@@ -176,7 +176,16 @@ final class LocalCluster implements Closeable {
     }
 
     Node leader() {
-        return running.get(describe().shards().get(0).leader().orElseThrow());
+        return running.get(leaderId(0));
+    }
+
+    /** Waits for the shard's leader. Even a healthy shard has none for a moment while leaders are being balanced. */
+    String leaderId(int shard) {
+        return await().atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .until(() -> describe().shards().get(shard).leader(), Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Sends a request as another node would. */

@@ -13,7 +13,6 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.topic.TopicDescription;
-import io.mq.core.cluster.ClusterDescription.Shard;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -82,8 +81,7 @@ class ShardsTest {
     }
 
     private static String leaderOf(int shard) {
-        List<Shard> shards = cluster.describe().shards();
-        return shards.get(shard).leader().orElseThrow();
+        return cluster.leaderId(shard);
     }
 
     private static void create(String nodeId, String topic) {

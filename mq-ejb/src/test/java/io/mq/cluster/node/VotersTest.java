@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -89,15 +90,21 @@ class VotersTest {
         return cluster.node(nodeId).broker().cluster();
     }
 
-    /** Returns the first node that has {@code roles[0]} in shard 0, {@code roles[1]} in shard 1, and so on. */
+    /** Waits for {@link #findNodeWith} to succeed, because roles change briefly while leaders are being balanced. */
     private String nodeWith(Role... roles) {
+        return await().atMost(SOON)
+                .until(() -> findNodeWith(roles), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Returns the first node that has {@code roles[0]} in shard 0, {@code roles[1]} in shard 1, and so on. */
+    private Optional<String> findNodeWith(Role... roles) {
         List<Shard> shards = cluster.describe().shards();
         return NODES.stream()
                 .filter(node -> IntStream.range(0, roles.length)
                         .allMatch(shard -> shards.get(shard).replicas().stream()
                                 .anyMatch(replica -> replica.nodeId().equals(node) && replica.role() == roles[shard])))
-                .findFirst()
-                .orElseThrow();
+                .findFirst();
     }
 
     @Test
@@ -111,7 +118,7 @@ class VotersTest {
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.NODE_NOT_READY))
                 .withMessageContaining("is an observer of shard 0");
-        String removed = nodeWith(Role.LEADER);
+        String removed = cluster.leaderId(0);
         // On a busy machine the leadership transfer can time out, and must be retried.
         await().atMost(SOON)
                 .ignoreExceptions()
