@@ -61,6 +61,9 @@ class LostQuorumTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> quorum.getNumberOfDependents() == answers.size());
             assertThat(get(node, "node").status()).isEqualTo(200);
             assertThat(get(node, "topics").body()).contains("http-consistent-reads");
+            assertThat(quorum.getNumberOfDependents())
+                    .as("barriers requested, after one read was refused")
+                    .isEqualTo(WAITING_MAX);
 
             quorum.complete(false);
             for (Future<Answer> answer : answers) {

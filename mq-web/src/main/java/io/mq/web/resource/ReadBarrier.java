@@ -40,11 +40,13 @@ public class ReadBarrier {
 
     /** Like {@link #read}, for a read that is itself asynchronous. */
     <T> CompletionStage<T> readAsync(Supplier<CompletionStage<T>> read) {
-        CompletableFuture<Boolean> outcome = catchUp();
         if (!WAITING.tryAcquire()) {
             throw HttpLimit.CONSISTENT_READS.refusal(WAITING_MAX);
         }
-        var unused = outcome.whenComplete((isCaughtUp, failure) -> WAITING.release());
+        // Calling catchUp() inside the chain releases the permit even if the call throws.
+        CompletableFuture<Boolean> outcome = CompletableFuture.completedFuture(null)
+                .thenCompose(admitted -> catchUp())
+                .whenComplete((isCaughtUp, failure) -> WAITING.release());
         return responder.after(outcome).thenCompose(isCaughtUp -> {
             if (!isCaughtUp) {
                 throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
