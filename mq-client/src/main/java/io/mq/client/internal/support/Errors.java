@@ -164,23 +164,18 @@ public final class Errors {
     }
 
     public static MqException outcomeUnknown(Duration timeout) {
-        return clientError(
-                Code.DEADLINE_EXCEEDED,
-                MqException.OUTCOME_UNKNOWN,
+        return unconfirmed(
                 "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
-                        .formatted(timeout),
-                true,
-                true);
+                        .formatted(timeout));
     }
 
     public static MqException commitUnconfirmed(Duration timeout) {
-        return clientError(
-                Code.DEADLINE_EXCEEDED,
-                MqException.OUTCOME_UNKNOWN,
-                "the commit was not confirmed within %s; it may have been applied, and is safe to repeat"
-                        .formatted(timeout),
-                true,
-                true);
+        return unconfirmed("the commit was not confirmed within %s; it may have been applied, and is safe to repeat"
+                .formatted(timeout));
+    }
+
+    private static MqException unconfirmed(String message) {
+        return clientError(Code.DEADLINE_EXCEEDED, MqException.OUTCOME_UNKNOWN, message, true, true);
     }
 
     public static MqException tooLarge(long size, long sizeMax) {

@@ -79,7 +79,7 @@ public final class DiskSpace {
      * fast producer can fill a small disk between two measurements.
      */
     private boolean isRunningLow() {
-        return freeBytesMin > 0 && usableBytes - COPIES * (acceptedBytes.get() + previousAcceptedBytes) < freeBytesMin;
+        return freeBytesMin > 0 && usableBytes - pendingBytes() < freeBytesMin;
     }
 
     /** Records that the given number of bytes is about to be written. */
@@ -108,10 +108,15 @@ public final class DiskSpace {
      *     that deletes the old files
      */
     public void requireReserve(int bytes) {
-        long left = usableBytes - COPIES * (acceptedBytes.get() + previousAcceptedBytes + bytes);
+        long left = usableBytes - pendingBytes() - (long) COPIES * bytes;
         if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
             throw full();
         }
+    }
+
+    /** Returns the disk space that recent writes may need, and that the last measurement may have missed. */
+    private long pendingBytes() {
+        return COPIES * (acceptedBytes.get() + previousAcceptedBytes);
     }
 
     private BrokerException full() {
@@ -122,11 +127,7 @@ public final class DiskSpace {
         return BrokerException.of(
                         Reason.DISK_FULL,
                         "the broker's disk has %d bytes free, but needs %d (mq.storage.free-bytes-min) plus %d for writes in progress; shorten retention, delete topics, or add space%s"
-                                .formatted(
-                                        usableBytes,
-                                        freeBytesMin,
-                                        COPIES * (acceptedBytes.get() + previousAcceptedBytes),
-                                        caveat),
+                                .formatted(usableBytes, freeBytesMin, pendingBytes(), caveat),
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }
