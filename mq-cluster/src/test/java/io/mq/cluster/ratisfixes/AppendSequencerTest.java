@@ -283,7 +283,7 @@ class AppendSequencerTest {
     }
 
     /**
-     * A closed replica applies nothing, so waiting appends would wait forever. They are passed on to Ratis, which
+     * A closed replica applies nothing, so waiting appends would wait forever. They are forwarded to Ratis, which
      * rejects them.
      */
     @Test

@@ -135,7 +135,7 @@ public class BrokerBean {
     }
 
     /**
-     * Fails if a cluster has authentication enabled but no node certificates. When a node forwards a call, it passes on
+     * Fails if a cluster has authentication enabled but no node certificates. When a node forwards a call, it includes
      * the caller's user name. The receiving node trusts that name only if the sender has a node certificate.
      */
     private void requireNodeCertificates(Optional<ClusterConfig> cluster) {

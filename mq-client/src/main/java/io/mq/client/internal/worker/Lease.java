@@ -79,7 +79,7 @@ final class Lease {
     }
 
     /**
-     * Keeps the message from being passed to the listener. Returns false if it has already been passed on or dropped.
+     * Prevents delivery of the message to the listener. Returns false if it has already been delivered or dropped.
      */
     synchronized boolean tryDrop() {
         if (phase == Phase.BEGUN || phase == Phase.DROPPED) {
