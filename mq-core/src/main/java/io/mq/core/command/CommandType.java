@@ -64,7 +64,11 @@ public enum CommandType {
     CREATE_TOPIC_WITH_LIFETIME(
             60, FeatureLevels.QUEUES, CreateTopicCommand.class, CreateTopicCommand::readWithLifetime),
     ALTER_TOPIC_WITH_LIFETIME(61, FeatureLevels.QUEUES, AlterTopicCommand.class, AlterTopicCommand::readWithLifetime),
-    PUT_TOPIC_WITH_LIFETIME(62, FeatureLevels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime);
+    PUT_TOPIC_WITH_LIFETIME(62, FeatureLevels.QUEUES, PutTopicCommand.class, PutTopicCommand::readWithLifetime),
+    BEGIN_STORE_EPOCH(
+            70, FeatureLevels.RELEASE_0_4, BeginStoreEpochCommand.class, packed(BeginStoreEpochCommand::unpack)),
+    COMMIT_SNAPSHOT(71, FeatureLevels.RELEASE_0_4, CommitSnapshotCommand.class, packed(CommitSnapshotCommand::unpack)),
+    CUT(72, FeatureLevels.RELEASE_0_4, CutCommand.class, packed(CutCommand::unpack));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

@@ -64,15 +64,15 @@ public final class CheckedFile {
                         path, 0, "file of %d bytes, at least %d expected".formatted(file.size(), CHECKSUM_BYTES));
             }
             requireIntact(path, file, end);
-            return reader.read(new DataInputStream(new BufferedInputStream(new Input(file, 0, end), BUFFER_BYTES)));
+            return reader.read(new DataInputStream(new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES)));
         }
     }
 
     private static void requireIntact(Path path, DiskFile file, long end) throws IOException {
         CheckedInputStream checked =
-                new CheckedInputStream(new BufferedInputStream(new Input(file, 0, end), BUFFER_BYTES), new CRC32C());
+                new CheckedInputStream(new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES), new CRC32C());
         checked.skip(end);
-        long found = new DataInputStream(new Input(file, end, end + CHECKSUM_BYTES)).readLong();
+        long found = new DataInputStream(new DiskFileInput(file, end, end + CHECKSUM_BYTES)).readLong();
         if (checked.getChecksum().getValue() != found) {
             throw new CorruptFileException(
                     path,
@@ -100,36 +100,6 @@ public final class CheckedFile {
         public void write(byte[] bytes, int from, int length) throws IOException {
             file.writeFully(ByteBuffer.wrap(bytes, from, length), position);
             position += length;
-        }
-    }
-
-    private static final class Input extends InputStream {
-
-        private final DiskFile file;
-        private final long end;
-        private long position;
-
-        Input(DiskFile file, long position, long end) {
-            this.file = file;
-            this.position = position;
-            this.end = end;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] bytes, int from, int length) throws IOException {
-            int wanted = (int) Math.min(length, end - position);
-            if (wanted <= 0) {
-                return -1;
-            }
-            int count = file.read(ByteBuffer.wrap(bytes, from, wanted), position);
-            position += Math.max(0, count);
-            return count;
         }
     }
 }

@@ -39,6 +39,7 @@ public final class ShardState implements StateMachine {
     private final GroupRecords groups = new GroupRecords();
     private final FeatureLevel level = new FeatureLevel();
     private final AppliedChecksum checksum = new AppliedChecksum(level);
+    private final StoreState store = new StoreState(level);
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
     private final Backlogs backlogs;
@@ -74,6 +75,7 @@ public final class ShardState implements StateMachine {
                 // table, which must happen before FeatureLevel reports that table's changes.
                 checksum,
                 level,
+                store,
                 access,
                 keys,
                 groups,
@@ -183,6 +185,10 @@ public final class ShardState implements StateMachine {
 
     public AppliedChecksum checksum() {
         return checksum;
+    }
+
+    public StoreState store() {
+        return store;
     }
 
     public AccessState access() {

@@ -1,0 +1,27 @@
+package io.mq.core.command;
+
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+
+/**
+ * Begins a snapshot or a cleanup of the object store, and returns a new epoch. The epoch is a fencing token: a snapshot
+ * that began in an earlier epoch, perhaps on a former leader, can no longer be committed. Catalog shard only.
+ *
+ * @param historyId the history id to adopt if the shard has none yet
+ */
+public record BeginStoreEpochCommand(long historyId) implements PackedCommand<Long> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.BEGIN_STORE_EPOCH;
+    }
+
+    @Override
+    public void pack(Packer out) {
+        out.add(historyId);
+    }
+
+    static BeginStoreEpochCommand unpack(Unpacker in) {
+        return new BeginStoreEpochCommand(in.nextLong());
+    }
+}
