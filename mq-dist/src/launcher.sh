@@ -132,6 +132,24 @@ inspect() {
     exec "$java" -XX:MaxRAMPercentage=33.4 -XX:+UseSerialGC -jar "$server_jar" inspect "$@"
 }
 
+# offline COMMAND ARGUMENT...: runs a command that loads a node's whole state while the node is stopped.
+offline() {
+    exec "$java" -XX:MaxRAMPercentage=60 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$server_jar" "$@"
+}
+
+# is_offline ARGUMENT...: whether the command works on files or the object store, instead of calling a node.
+is_offline() {
+    case "${1:-} ${2:-}" in
+    "recover "* | "snapshot restore") return 0 ;;
+    "snapshot list" | "snapshot verify")
+        for word; do
+            if [ "${word%%=*}" = --store-url ]; then return 0; fi
+        done
+        ;;
+    esac
+    return 1
+}
+
 # with_servers JAVA_ARGUMENT...: becomes a program that starts nodes of its own, as server does.
 with_servers() {
     choose_sizing
@@ -238,6 +256,11 @@ launch() {
         shift 2
         cluster_dev "$@"
         return
+    fi
+    if is_offline "$@"; then
+        prepare server
+        choose_node "$@"
+        offline "$@"
     fi
     case $command in
     server | secure | inspect)

@@ -1,8 +1,13 @@
 package io.mq.server;
 
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -26,6 +31,12 @@ final class CoreClasses implements Closeable {
     /** Matches the jars in the EAR that contain the checkpoint store and Derby. */
     private static final Pattern STORE_JARS = Pattern.compile("mq-ejb\\.jar|lib/derby\\w*\\.jar");
 
+    /** Also matches the other libraries, except the core itself and those that only the APIs use. */
+    private static final Pattern OFFLINE_JARS =
+            Pattern.compile("mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto|guava|prometheus).+\\.jar");
+
+    private static final int BUFFER_BYTES = 256 << 10;
+
     private final URLClassLoader loader;
 
     private CoreClasses(URLClassLoader loader) {
@@ -38,20 +49,29 @@ final class CoreClasses implements Closeable {
 
     /** Loads the core together with the checkpoint store, whose jars are extracted to temporary files. */
     static CoreClasses openWithStore() throws StartupFailedException, IOException {
+        return open(extract(STORE_JARS));
+    }
+
+    /** Like {@link #openWithStore}, but also loads the object stores, the cluster module and their libraries. */
+    static CoreClasses openWithLibraries() throws StartupFailedException, IOException {
+        return open(extract(OFFLINE_JARS));
+    }
+
+    private static List<URL> extract(Pattern names) throws IOException {
         List<URL> jars = new ArrayList<>();
-        try (ZipInputStream ear = new ZipInputStream(RuntimeDirectory.resource("mq/mq.ear"))) {
+        try (ZipInputStream ear = new ZipInputStream(new BufferedInputStream(RuntimeDirectory.resource("mq/mq.ear"), BUFFER_BYTES))) {
             for (ZipEntry entry = ear.getNextEntry(); entry != null; entry = ear.getNextEntry()) {
-                if (STORE_JARS.matcher(entry.getName()).matches()) {
-                    Path jar = Files.createTempFile("mq-inspect", ".jar");
+                if (names.matcher(entry.getName()).matches()) {
+                    Path jar = Files.createTempFile("mq-library", ".jar");
                     jar.toFile().deleteOnExit();
-                    try (OutputStream out = Files.newOutputStream(jar)) {
+                    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(jar), BUFFER_BYTES)) {
                         ear.transferTo(out);
                     }
                     jars.add(jar.toUri().toURL());
                 }
             }
         }
-        return open(jars);
+        return jars;
     }
 
     private static CoreClasses open(List<URL> jars) throws StartupFailedException {
@@ -71,16 +91,28 @@ final class CoreClasses implements Closeable {
 
     /** Calls a static method by reflection. Its parameters and result must be JDK types. */
     Object call(String className, String method, Object... arguments) throws StartupFailedException {
-        Class<?>[] types = new Class<?>[arguments.length];
-        for (int i = 0; i < arguments.length; i++) {
-            types[i] = arguments[i].getClass();
-        }
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        // Libraries look up their service providers through this loader.
+        thread.setContextClassLoader(loader);
         try {
-            return loader.loadClass(className).getMethod(method, types).invoke(null, arguments);
+            return Stream.of(loader.loadClass(className).getMethods())
+                    .filter(candidate -> candidate.getName().equals(method) && accepts(candidate, arguments))
+                    .findFirst()
+                    .orElseThrow(() -> new NoSuchMethodException(method))
+                    .invoke(null, arguments);
         } catch (ReflectiveOperationException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new StartupFailedException(StartupFailedException.INTERNAL, className + " failed: " + cause);
+        } finally {
+            thread.setContextClassLoader(previous);
         }
+    }
+
+    private static boolean accepts(Method method, Object[] arguments) {
+        Class<?>[] types = method.getParameterTypes();
+        return types.length == arguments.length
+                && IntStream.range(0, types.length).allMatch(i -> types[i].isInstance(arguments[i]));
     }
 
     @Override

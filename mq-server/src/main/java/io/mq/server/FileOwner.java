@@ -1,5 +1,7 @@
 package io.mq.server;
 
+import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -38,6 +40,25 @@ record FileOwner(Optional<UserPrincipal> user) {
         chown(List.of(folder));
         try (Stream<Path> files = Files.list(folder)) {
             chown(files.toList());
+        }
+    }
+
+    /**
+     * Changes the owner of a directory tree, except for {@code lost+found}. A directory changes after its entries, so
+     * that the new owner cannot replace them in the meantime.
+     */
+    void chownTree(Path directory) {
+        if (user.isEmpty()) {
+            return;
+        }
+        // The dot makes the walk enter a directory that is itself a symlink, as a data directory may be.
+        Path top = directory.resolve(".");
+        try (Stream<Path> tree = Files.walk(top)) {
+            chown(tree.filter(path -> !path.startsWith(top.resolve("lost+found")))
+                    .sorted(Comparator.reverseOrder())
+                    .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

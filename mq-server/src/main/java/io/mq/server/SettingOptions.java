@@ -1,5 +1,6 @@
 package io.mq.server;
 
+import java.util.regex.Pattern;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +16,9 @@ import picocli.CommandLine.ParseResult;
  * Creates a command-line option for each setting, and passes the given values to the application as system properties.
  */
 final class SettingOptions {
+
+    /** The options that the help of an offline command lists. The command also accepts all others. */
+    private static final Pattern OFFLINE_OPTIONS = Pattern.compile("--(config|data-dir|store-(?!cache).*|encryption-.*key.*)");
 
     private final Map<String, ArgGroupSpec.Builder> groups = new LinkedHashMap<>();
     private final Map<String, String> keys = new LinkedHashMap<>();
@@ -52,9 +56,31 @@ final class SettingOptions {
 
     void addTo(CommandSpec command) {
         groups.values().forEach(group -> command.addArgGroup(group.build()));
+        addToOfflineCommands(command);
+    }
+
+    private void addToOfflineCommands(CommandSpec command) {
+        if (command.userObject() instanceof OfflineCommand) {
+            keys.keySet().forEach(name -> command.addOption(OptionSpec.builder(name)
+                    .type(String.class)
+                    .paramLabel(command.root().findOption(name).paramLabel())
+                    .description(command.root().findOption(name).description())
+                    .hidden(!OFFLINE_OPTIONS.matcher(name).matches())
+                    .build()));
+        }
+        command.subcommands().values().forEach(subcommand -> addToOfflineCommands(subcommand.getCommandSpec()));
     }
 
     void apply(ParseResult parsed) {
+        setProperties(parsed);
+        for (ParseResult command = parsed.subcommand(); command != null; command = command.subcommand()) {
+            if (command.commandSpec().userObject() instanceof OfflineCommand) {
+                setProperties(command);
+            }
+        }
+    }
+
+    private void setProperties(ParseResult parsed) {
         keys.forEach((option, key) -> {
             if (parsed.hasMatchedOption(option)) {
                 System.setProperty(key, parsed.matchedOptionValue(option, ""));

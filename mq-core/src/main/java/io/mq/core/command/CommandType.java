@@ -68,7 +68,8 @@ public enum CommandType {
     BEGIN_STORE_EPOCH(
             70, FeatureLevels.RELEASE_0_4, BeginStoreEpochCommand.class, packed(BeginStoreEpochCommand::unpack)),
     COMMIT_SNAPSHOT(71, FeatureLevels.RELEASE_0_4, CommitSnapshotCommand.class, packed(CommitSnapshotCommand::unpack)),
-    CUT(72, FeatureLevels.RELEASE_0_4, CutCommand.class, packed(CutCommand::unpack));
+    CUT(72, FeatureLevels.RELEASE_0_4, CutCommand.class, packed(CutCommand::unpack)),
+    RESUME_RETENTION(85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand()));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

@@ -40,6 +40,7 @@ public final class ShardState implements StateMachine {
     private final FeatureLevel level = new FeatureLevel();
     private final AppliedChecksum checksum = new AppliedChecksum(level);
     private final StoreState store = new StoreState(level);
+    private final RetentionHoldState retentionHold = new RetentionHoldState(level);
     private final AccessState access = new AccessState();
     private final TopicKeys keys;
     private final Backlogs backlogs;
@@ -76,6 +77,7 @@ public final class ShardState implements StateMachine {
                 checksum,
                 level,
                 store,
+                retentionHold,
                 access,
                 keys,
                 groups,
@@ -189,6 +191,10 @@ public final class ShardState implements StateMachine {
 
     public StoreState store() {
         return store;
+    }
+
+    public RetentionHoldState retentionHold() {
+        return retentionHold;
     }
 
     public AccessState access() {

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import java.util.EnumSet;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.Disk;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * <tr><td>{@code incoming/}, {@code outgoing/}</td><td>cluster only: snapshots being received or sent</td></tr>
  * <tr><td>{@code shards/<shard>/checkpoint}, {@code incoming/}, {@code outgoing/}</td><td>as above, for shards other
  * than shard 0</td></tr>
+ * <tr><td>{@code *.unfinished}</td><td>a {@link StartBlocker}</td></tr>
  * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
  * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
  * runs</td></tr>
@@ -77,11 +79,7 @@ public final class DataDirectory implements Closeable {
             // Check before locking, so that no lock file is created in a directory that does not belong to mq.
             requireMqDirectory(disk, root);
             disk.createDirectories(root);
-            lock = disk.tryLock(root.resolve(LOCK))
-                    .orElseThrow(() -> new StartupException(
-                            StartupFailure.DATA_DIRECTORY_IN_USE,
-                            "the data directory %s is in use by another mq process; stop it or choose another --data-dir"
-                                    .formatted(root)));
+            lock = lock(disk, root);
             return new DataDirectory(disk, root, lock, readOrCreateNodeId(disk, root, newNodeId, now));
         } catch (DiskFullException e) {
             throw closing(lock, new StartupException(StartupFailure.DISK_FULL, e.getMessage(), e));
@@ -96,6 +94,34 @@ public final class DataDirectory implements Closeable {
         } catch (StartupException e) {
             throw closing(lock, e);
         }
+    }
+
+    private static Closeable lock(Disk disk, Path root) throws IOException {
+        return disk.tryLock(root.resolve(LOCK))
+                .orElseThrow(() -> new StartupException(
+                        StartupFailure.DATA_DIRECTORY_IN_USE,
+                        "the data directory %s is in use by another mq process; stop it or choose another --data-dir"
+                                .formatted(root)));
+    }
+
+    /**
+     * Locks an existing directory for an offline command, which may have been interrupted there before.
+     *
+     * @throws StartupException if the directory is in use, or another kind of command has not finished there
+     */
+    public static Closeable lockFor(StartBlocker command, Disk disk, Path root) throws IOException {
+        for (StartBlocker other : EnumSet.complementOf(EnumSet.of(command))) {
+            other.requireAbsent(disk, root);
+        }
+        return lock(disk, root);
+    }
+
+    /** Lists the entries of a directory, except those that it can have before a node has stored anything there. */
+    public static List<Path> contents(Disk disk, Path root) throws IOException {
+        return disk.list(root).stream()
+                .filter(entry -> !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
+                .filter(entry -> !entry.endsWith(NODE_PROPERTIES))
+                .toList();
     }
 
     private static StartupException closing(Closeable lock, StartupException failure) {
@@ -126,6 +152,9 @@ public final class DataDirectory implements Closeable {
     }
 
     private static void requireMqDirectory(Disk disk, Path root) throws IOException {
+        for (StartBlocker blocker : StartBlocker.values()) {
+            blocker.requireAbsent(disk, root);
+        }
         Path propertiesFile = root.resolve(NODE_PROPERTIES);
         if (disk.exists(propertiesFile)) {
             readNodeId(disk, propertiesFile);
@@ -141,9 +170,14 @@ public final class DataDirectory implements Closeable {
             return readNodeId(disk, propertiesFile);
         }
         String nodeId = newNodeId.get();
-        String content = "format=%d%nnode-id=%s%ncreated=%s%n".formatted(FORMAT, nodeId, now);
-        disk.replace(propertiesFile, content.getBytes(StandardCharsets.UTF_8));
+        writeNodeId(disk, root, nodeId, now);
         return nodeId;
+    }
+
+    /** Durably sets the node id of a directory that the caller has locked. */
+    public static void writeNodeId(Disk disk, Path root, String nodeId, Instant now) throws IOException {
+        String content = "format=%d%nnode-id=%s%ncreated=%s%n".formatted(FORMAT, nodeId, now);
+        disk.replace(root.resolve(NODE_PROPERTIES), content.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String readNodeId(Disk disk, Path propertiesFile) throws IOException {
@@ -175,10 +209,7 @@ public final class DataDirectory implements Closeable {
     }
 
     private static void requireNoUnrelatedFiles(Disk disk, Path root) throws IOException {
-        Optional<Path> foreign = disk.list(root).stream()
-                .filter(entry ->
-                        !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
-                .findFirst();
+        Optional<Path> foreign = contents(disk, root).stream().findFirst();
         if (foreign.isPresent()) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,

@@ -68,6 +68,12 @@ public final class DerbyCheckpointStore implements CheckpointStore {
         return new DerbyCheckpointStore(directory);
     }
 
+    /** Returns an opener for offline commands, and turns off {@code derby.log} for the whole process. */
+    public static CheckpointStore.Opener withoutLog() {
+        DerbySystem.discardLog();
+        return DerbyCheckpointStore::open;
+    }
+
     /**
      * Runs {@code mq inspect}. This is the entry point for the launcher, which loads this class through a separate
      * class loader.

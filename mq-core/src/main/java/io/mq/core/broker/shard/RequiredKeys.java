@@ -9,10 +9,10 @@ import io.mq.core.state.StateImage;
 import io.mq.core.state.TopicKeys;
 
 /** Checks that the node has the master keys for all its stored data, before recovery modifies any file. */
-record RequiredKeys(Keyring keyring) {
+public record RequiredKeys(Keyring keyring) {
 
     /** @throws StartupException if the checkpoint needs a master key that this node lacks */
-    void check(StateImage checkpoint) {
+    public void check(StateImage checkpoint) {
         TopicKeys.masterKeyId(checkpoint).ifPresent(keyring::require);
         checkpoint.rows(TopicKeys.KEYS).values().forEach(key -> keyring.require(key.masterKeyId()));
     }

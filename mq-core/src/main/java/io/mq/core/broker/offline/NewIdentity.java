@@ -1,0 +1,134 @@
+package io.mq.core.broker.offline;
+
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.file.Disk;
+import io.mq.core.file.PropertiesFile;
+import io.mq.core.journal.EmptyJournal;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.RetentionHoldState;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StoreState;
+import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.StartBlocker;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import io.mq.core.objectstore.History;
+
+/**
+ * Turns segments and shard images into the data directory of a new node, which belongs to no cluster and has its own
+ * history in the object store.
+ *
+ * <p>The caller holds the lock from {@link DataDirectory#lockFor}, and calls {@link #begin} before it changes anything.
+ * It then puts fsynced segments in place, calls {@link #copyTiered} and {@link #write} in any order, and ends with
+ * {@link #finish}.
+ *
+ * <h2>Durability</h2>
+ * No node starts in the directory between {@code begin} and {@code finish}. After a crash, the steps can be repeated.
+ */
+final class NewIdentity {
+
+    private final OfflineContext context;
+    private final Disk disk;
+    private final Path root;
+    private final StartBlocker blocker;
+    private final History history;
+
+    private NewIdentity(OfflineContext context, StartBlocker blocker, History history) {
+        this.context = context;
+        this.disk = context.disk();
+        this.root = context.root();
+        this.blocker = blocker;
+        this.history = history;
+    }
+
+    /**
+     * Durably blocks starts. The marker records the new history, so that a repeated attempt finds the objects that an
+     * interrupted one has copied.
+     */
+    static NewIdentity begin(OfflineContext context, StartBlocker blocker) throws IOException {
+        Disk disk = context.disk();
+        Path marker = blocker.file(context.root());
+        String recorded = disk.exists(marker) ? PropertiesFile.read(disk, marker).getProperty("history", "") : "";
+        History history = recorded.matches("[0-9a-f]{12}") ? History.parse(recorded) : History.random(context.platform().random());
+        disk.replace(marker, "history=%s%n".formatted(history).getBytes(StandardCharsets.UTF_8));
+        return new NewIdentity(context, blocker, history);
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** Copies tiered segments into the new history. Does not use the store if there are none. */
+    void copyTiered(ObjectStore store, History source, List<StoredObject> objects) throws IOException {
+        if (objects.isEmpty()) {
+            return;
+        }
+        Map<String, Long> copied = history.list(store, "");
+        Transfers copies = new Transfers();
+        for (StoredObject object : objects) {
+            if (!copied.containsKey(object.name())) {
+                copies.add(object.bytes(), () -> store.copy(source.key(object.name()), history.key(object.name())));
+            }
+        }
+        copies.run("Copying tiered segments within the store:", context.progress());
+    }
+
+    /**
+     * Writes the checkpoints, the journal and the node id. Any checkpoint or journal in the directory is deleted. The
+     * caller must have removed {@code raft/}, {@code cluster.properties} and each shard's {@code incoming/}.
+     *
+     * @param images the state of the old node, by shard number
+     */
+    void write(List<StateImage> images) throws IOException {
+        BrokerPlatform platform = context.platform();
+        for (int shard = 0; shard < images.size(); shard++) {
+            StateImage fenced = Fencing.apply(images.get(shard), shard, platform.clock().instant());
+            write(new ShardDirectory(disk, root, shard), detach(fenced));
+        }
+        DataDirectory.writeNodeId(disk, root, platform.newNodeId().get(), platform.clock().instant());
+    }
+
+    private StateImage detach(StateImage image) {
+        // A new Raft log starts at term 0. To a cluster, index 0 would mean that the node has no data.
+        LogPosition position = LogPosition.of(Math.max(1, image.applied().index()));
+        // Older versions would ignore the history and the retention hold.
+        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+        numbers.merge(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_4, Math::max);
+        StateImage moved = new StateImage(position, image.nextTopicId(), image.tables()).with(FeatureLevel.NUMBERS, numbers);
+        return RetentionHoldState.withHold(StoreState.withNewHistory(moved, history.id()));
+    }
+
+    private void write(ShardDirectory shard, StateImage image) throws IOException {
+        disk.createDirectories(shard.topics());
+        disk.deleteTree(shard.checkpoint());
+        try (CheckpointStore store = context.checkpoints().open(shard.checkpoint())) {
+            store.replace(image);
+        }
+        if (shard.shard() == 0) {
+            disk.deleteTree(shard.journal());
+            EmptyJournal.write(disk, shard.journal(), image.applied().index(), context.platform().random());
+        }
+        shard.diverged().clear();
+        shard.lastStart().clear();
+        shard.lastCheckpoint().clear();
+        shard.lastCheckpoint().advanceTo(image.applied().index());
+        disk.forceDirectory(shard.topics().getParent());
+    }
+
+    /** Gives the files to the node's OS user, and durably allows starts. */
+    void finish() throws IOException {
+        context.chown().accept(root);
+        disk.delete(blocker.file(root));
+        disk.forceDirectory(root);
+    }
+}

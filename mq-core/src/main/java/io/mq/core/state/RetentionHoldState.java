@@ -1,0 +1,74 @@
+package io.mq.core.state;
+
+import io.mq.core.command.ResumeRetentionCommand;
+import io.mq.core.message.Topic;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Records which topics are exempt from retention after a restore or recovery. Each shard has its own record, because a
+ * shard's leader may have an outdated replica of the catalog. Modified only by the state machine thread; any thread may
+ * read.
+ */
+public final class RetentionHoldState implements StatePart {
+
+    private static final String NUMBER = "retention_hold";
+
+    private final FeatureLevel table;
+
+    /** Topics up to this id are on hold. Zero if there is no hold. */
+    private volatile long lastTopicId;
+
+    RetentionHoldState(FeatureLevel table) {
+        this.table = table;
+    }
+
+    /** Returns an image in which all existing topics are on hold. Topics that are created later are not. */
+    public static StateImage withHold(StateImage image) {
+        Map<String, Long> rows = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+        rows.put(NUMBER, (long) image.rows(Catalog.TOPICS).keySet().stream().reduce(0, Math::max));
+        return image.with(FeatureLevel.NUMBERS, rows);
+    }
+
+    public boolean isActive() {
+        return lastTopicId > 0;
+    }
+
+    public boolean covers(Topic topic) {
+        return topic.id() <= lastTopicId;
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(ResumeRetentionCommand.class, command -> end());
+    }
+
+    private Boolean end() {
+        if (!isActive()) {
+            return false;
+        }
+        lastTopicId = 0;
+        table.putNumber(NUMBER, 0);
+        return true;
+    }
+
+    @Override
+    public void load(StateImage image) {
+        lastTopicId = image.rows(FeatureLevel.NUMBERS).getOrDefault(NUMBER, 0L);
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        // FeatureLevel owns the table, and reports its changes.
+    }
+
+    @Override
+    public void clear() {
+        // The hold stays in force until load() replaces it.
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // Topic ids are not reused.
+    }
+}

@@ -1,0 +1,31 @@
+package io.mq.ejb.offline;
+
+import io.mq.core.broker.offline.OfflineContext;
+import io.mq.ejb.derby.DerbyCheckpointStore;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Connects the offline commands to Derby. The launcher loads this class through a separate class loader, so it exchanges
+ * only JDK types with it.
+ */
+public final class OfflineCommands {
+
+    private OfflineCommands() {}
+
+    /**
+     * Runs a command, and returns its exit status.
+     *
+     * @param options the command's options, other than settings
+     * @see OfflineContext#run
+     */
+    public static int run(String command, Map<String, String> options, Function<Path, Consumer<Path>> chownFor) {
+        return OfflineContext.run(DerbyCheckpointStore.withoutLog(), chownFor, task(command, options));
+    }
+
+    private static OfflineContext.Task task(String command, Map<String, String> options) {
+        throw new IllegalArgumentException("unknown command %s %s".formatted(command, options));
+    }
+}

@@ -1,0 +1,42 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/**
+ * The base of commands that run the application's code without the application server. They accept every setting of
+ * {@code mq server} as an option, including {@code --data-dir}.
+ */
+abstract class OfflineCommand implements Callable<Integer> {
+
+    private static final String ENTRY_POINT = "io.mq.ejb.offline.OfflineCommands";
+
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
+    @SuppressWarnings("UnusedVariable") // Picocli handles this option.
+    private boolean isHelpWanted;
+
+    /** Runs the command that {@code OfflineCommands} knows by the given name, and returns its exit status. */
+    static int run(String command, Map<String, String> options) throws IOException {
+        Function<Path, Consumer<Path>> chownFor = OfflineCommand::chownFor;
+        try (CoreClasses core = CoreClasses.openWithLibraries()) {
+            return (Integer) core.call(ENTRY_POINT, "run", command, options, chownFor);
+        } catch (StartupFailedException e) {
+            System.err.println("mq: " + e.getMessage());
+            return e.exitStatus();
+        }
+    }
+
+    private static Consumer<Path> chownFor(Path dataDirectory) {
+        try {
+            return FileOwner.of(dataDirectory)::chownTree;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
