@@ -69,6 +69,10 @@ class StatusMappingTest {
             Map.entry(Reason.WRONG_ACK_MODE, Code.FAILED_PRECONDITION),
             Map.entry(Reason.MESSAGE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.REDRIVE_UNFINISHED, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.STORE_NOT_CONFIGURED, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.STORE_UNAVAILABLE, Code.UNAVAILABLE),
+            Map.entry(Reason.SNAPSHOT_NOT_FOUND, Code.NOT_FOUND),
+            Map.entry(Reason.SNAPSHOT_FAILED, Code.ABORTED),
             Map.entry(Reason.INTERNAL, Code.INTERNAL)));
 
     @ParameterizedTest
