@@ -1055,6 +1055,21 @@ paths:
             text/plain:
               schema: { type: string }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/cluster/resume-retention:
+    post:
+      operationId: resumeRetention
+      tags: [cluster]
+      summary: "End the retention hold that follows a restore or recovery; expired messages are then deleted"
+      responses:
+        '200':
+          description: The current state of the cluster
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Cluster' }
+            text/plain:
+              schema: { type: string }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/cluster/upgrade:
     post:
       operationId: finishUpgrade

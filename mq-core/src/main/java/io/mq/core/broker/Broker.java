@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.group.Groups;
@@ -189,6 +190,10 @@ public final class Broker implements Closeable {
 
     public BrokerStatus status() {
         return status;
+    }
+
+    public RetentionHold retentionHold() {
+        return new RetentionHold(shards);
     }
 
     public Shredder shredder() {

@@ -154,6 +154,7 @@ final class BrokerAssembly {
 
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
         membership.ifPresent(nodeMembership -> nodeMembership.setMasterKeyIds(keyring.masterKeyIds()));
+        requireAllShards();
         List<StateChangeRelay> relays = new ArrayList<>();
         List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
@@ -185,6 +186,19 @@ final class BrokerAssembly {
                 admission,
                 platform.clock());
         return assemble(shards, relays, subscriptions, delivery, sequencer, starter, admission);
+    }
+
+    /** Refuses to serve only a part of a restored or recovered directory, which no cluster identity protects yet. */
+    private void requireAllShards() throws IOException {
+        List<ShardDirectory> stored = DataDirectory.shards(directory.disk(), directory.root());
+        for (ShardDirectory shard : stored) {
+            if (shard.shard() >= shardCount() && shard.lastCheckpoint().read() > 0) {
+                throw new StartupException(
+                        StartupFailure.BAD_CONFIGURATION,
+                        "the data directory %s has %d shards, but this node would open only %d; start it as a cluster node, which may be the only one, with --cluster-addr HOST:7800 --cluster-shards %d"
+                                .formatted(directory.root(), stored.size(), shardCount(), stored.size()));
+            }
+        }
     }
 
     private int shardCount() {

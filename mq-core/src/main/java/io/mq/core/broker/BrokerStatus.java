@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.maintenance.RetentionHold;
+import java.util.stream.Stream;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.encryption.EncryptionStatus;
 import io.mq.core.broker.metrics.CorruptionReports;
@@ -138,7 +140,7 @@ public final class BrokerStatus {
 
     /** Returns the warnings for the operator. Each includes the recommended action. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Stream.concat(warnings.stream(), new RetentionHold(shards).warning().stream()).toList();
     }
 
     private void checkpointProblem(List<String> problems) {

@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.offline.SignInGuard;
+import io.mq.core.file.NioDisk;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.ClusterSettings;
@@ -58,6 +60,7 @@ public final class Preflight {
         configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
         requireCertificates(configuration);
         requireUsable(config.dataDirectory());
+        SignInGuard.check(NioDisk.readOnly(), configuration);
         return configuration;
     }
 

@@ -535,6 +535,11 @@ public final class Session {
                 () -> broker.cluster().transfer(shard, nodeId));
     }
 
+    /** Lets retention delete messages again after a restore or recovery. */
+    public CompletableFuture<ClusterDescription> resumeRetention() {
+        return alterCluster("resume-retention", "", () -> broker.retentionHold().end().thenCompose(done -> broker.cluster().describe()));
+    }
+
     public CompletableFuture<ClusterDescription> finishUpgrade() {
         return alterCluster("upgrade", "", () -> broker.cluster().upgrade());
     }

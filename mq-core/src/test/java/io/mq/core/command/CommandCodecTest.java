@@ -78,6 +78,7 @@ class CommandCodecTest {
                 new AdoptProducerCommand(-1, 3, 7, TIME),
                 new BarrierCommand(),
                 new PaddingCommand(),
+                new ResumeRetentionCommand(),
                 new RaiseLevelCommand(2),
                 new PutAccessEntryCommand(ALICE.toEntry(), Expected.NOTHING),
                 new DeleteAccessEntryCommand(ALICE.toEntry().key()),

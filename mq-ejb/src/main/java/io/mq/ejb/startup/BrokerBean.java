@@ -1,5 +1,6 @@
 package io.mq.ejb.startup;
 
+import io.mq.core.broker.offline.SignInGuard;
 import io.mq.cluster.jgroups.JGroupsPeers;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterIdentity;
@@ -197,6 +198,7 @@ public class BrokerBean {
 
     private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster) {
         BrokerPlatform platform = BrokerPlatform.real(metrics);
+        SignInGuard.check(platform.disk(), configuration);
         if (cluster.isEmpty()) {
             ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());
             return Broker.open(config, platform, DerbyCheckpointStore::open);

@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.ResumeRetentionCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -206,6 +207,7 @@ final class LargestCommands {
     private void addTopics() {
         add(
                 new RaiseLevelCommand(FeatureLevels.NEWEST),
+                new ResumeRetentionCommand(),
                 new BarrierCommand(),
                 new PaddingCommand(),
                 new CreateTopicCommand(name(), 1, CONFIG, SEGMENT_BYTES_MAX, NOW),

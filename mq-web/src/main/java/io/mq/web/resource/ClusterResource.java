@@ -66,6 +66,12 @@ public class ClusterResource {
         return respond(session.finishUpgrade());
     }
 
+    @POST
+    @Path("resume-retention")
+    public CompletionStage<Cluster> resumeRetention() {
+        return respond(session.resumeRetention());
+    }
+
     private CompletionStage<Cluster> respond(CompletableFuture<ClusterDescription> cluster) {
         return responder.of(cluster, Cluster::of);
     }

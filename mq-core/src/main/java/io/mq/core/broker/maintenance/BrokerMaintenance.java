@@ -155,11 +155,9 @@ public final class BrokerMaintenance {
             // must also run periodically, because raising the feature level can change a group's coordinator too.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);
         }
-        repeat(
-                scheduler,
-                "retention",
-                schedule.retentionInterval,
-                new RetentionEnforcer(shards, schedule, queues.maintenance(), clock)::enforce);
+        RetentionEnforcer retention = new RetentionEnforcer(shards, schedule, queues.maintenance(), clock);
+        repeat(scheduler, "retention", schedule.retentionInterval, retention::enforce);
+        repeat(scheduler, "review of the retention hold", SECOND, retention::reviewHold);
         repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.maintenance()::step);
         repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
         repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);

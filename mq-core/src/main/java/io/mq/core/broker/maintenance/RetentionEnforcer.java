@@ -42,6 +42,9 @@ final class RetentionEnforcer {
     private final QueueMaintenance queues;
     private final InstantSource clock;
 
+    /** Accessed only by {@link #reviewHold}. */
+    private boolean isHoldLogged;
+
     RetentionEnforcer(
             Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
         this.shards = shards;
@@ -54,11 +57,52 @@ final class RetentionEnforcer {
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
+                    if (shard.state().retentionHold().covers(topic)) {
+                        continue;
+                    }
                     topic.logs()
                             .forEach(id ->
                                     shard.state().logs().find(id).ifPresent(log -> enforce(shard, topic, id, log)));
                 }
             }
+        }
+    }
+
+    /**
+     * Ends a {@link RetentionHold} that protects nothing, and logs one that does. The restore cannot decide this, because
+     * it knows neither when the node will start nor its default retention.
+     */
+    void reviewHold() {
+        List<Shard> held = new RetentionHold(shards).heldShards();
+        Optional<Topic> expiring = held.stream()
+                .flatMap(shard -> shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic)))
+                .findFirst();
+        if (expiring.isEmpty()) {
+            // After a failure, the next review tries again.
+            var unused = RetentionHold.end(held.stream().filter(shard -> shard.leadership().isLeading()));
+        } else if (!isHoldLogged) {
+            isHoldLogged = true;
+            LOG.log(Level.WARNING, "{0}. For example, topic ''{1}'' would lose messages", RetentionHold.WARNING, expiring.get().name());
+        }
+        if (held.isEmpty() && isHoldLogged) {
+            isHoldLogged = false;
+            LOG.log(Level.INFO, "Retention is no longer on hold");
+        }
+    }
+
+    private boolean isSavedByHold(Shard shard, Topic topic) {
+        return shard.state().retentionHold().covers(topic)
+                && topic.logs()
+                        .filter(id -> !id.isSide())
+                        .anyMatch(id -> shard.state().logs().find(id).filter(log -> mayExpire(topic, id, log)).isPresent());
+    }
+
+    private boolean mayExpire(Topic topic, PartitionId id, SegmentLog log) {
+        try {
+            return startOfPartition(topic, id, log) > log.start();
+        } catch (IOException e) {
+            // The age of the messages is unknown, so leave the decision to the operator.
+            return true;
         }
     }
 
