@@ -69,7 +69,9 @@ public enum CommandType {
             70, FeatureLevels.RELEASE_0_4, BeginStoreEpochCommand.class, packed(BeginStoreEpochCommand::unpack)),
     COMMIT_SNAPSHOT(71, FeatureLevels.RELEASE_0_4, CommitSnapshotCommand.class, packed(CommitSnapshotCommand::unpack)),
     CUT(72, FeatureLevels.RELEASE_0_4, CutCommand.class, packed(CutCommand::unpack)),
-    RESUME_RETENTION(85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand()));
+    RESUME_RETENTION(85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand())),
+    ADD_TIERED_SEGMENT(
+            80, FeatureLevels.RELEASE_0_4, AddTieredSegmentCommand.class, packed(AddTieredSegmentCommand::unpack));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

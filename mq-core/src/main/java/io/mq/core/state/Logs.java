@@ -1,5 +1,11 @@
 package io.mq.core.state;
 
+import io.mq.core.command.AddTieredSegmentCommand;
+import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.LogTier;
+import io.mq.core.storage.SegmentCache;
+import java.util.stream.Collectors;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.AdvanceLogStartCommand.Advanced;
@@ -39,6 +45,9 @@ public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = new LogRows();
 
+    /** The tiered segments, by {@link TieredSegment#place}. Those of one log are contiguous from its start offset. */
+    public static final StateTable<Place, TieredSegment> TIERED = new TieredSegmentRows();
+
     /** The leader epoch written into every batch. It is always 0, even in a cluster. */
     private static final int LEADER_EPOCH = 0;
 
@@ -59,6 +68,7 @@ public final class Logs implements StatePart {
 
     private Map<Integer, DeletedTopic> deleted = new HashMap<>();
     private final TableChanges<PartitionId, LogState> changes = new TableChanges<>();
+    private final TableChanges<Place, TieredSegment> tieredChanges = new TableChanges<>();
 
     /** Whether the last {@link #reveal()} found the disk full. */
     private volatile boolean isStalled;
@@ -91,6 +101,11 @@ public final class Logs implements StatePart {
         return byPartition.values();
     }
 
+    /** Sets the cache through which the logs read segments that are only in the object store. */
+    public void readTieredThrough(SegmentCache cache) {
+        storage.cache().set(cache);
+    }
+
     /** Returns a partition's log, or throws a {@link BrokerException} with {@link Reason#TOPIC_NOT_FOUND}. */
     SegmentLog require(PartitionId partition) {
         return find(partition).orElseThrow(Catalog::deletedDuringCall);
@@ -101,6 +116,7 @@ public final class Logs implements StatePart {
         handlers.on(AppendCommand.class, this::append)
                 .on(PlacedAppendCommand.class, this::append)
                 .on(AdvanceLogStartCommand.class, this::advanceStart)
+                .on(AddTieredSegmentCommand.class, this::addTiered)
                 .on(UseMasterKeyCommand.class, this::use);
     }
 
@@ -136,7 +152,7 @@ public final class Logs implements StatePart {
         if (!byPartition.containsKey(log)) {
             require(log.main());
             keys.requireStorable(log.topicId(), batch);
-            open(topic, log, LogState.NEW);
+            open(topic, log, LogState.NEW, List.of());
         }
         return append(new AppendCommand(log, batch)).baseOffset();
     }
@@ -182,9 +198,22 @@ public final class Logs implements StatePart {
         long wanted = Math.min(command.logStart(), log.state().end());
         users.forEach(user -> user.truncated(command.partition(), wanted));
         log.advanceStart(Math.min(wanted, firstNeeded(command.partition())));
+        log.tier().removeExpired().forEach(segment -> tieredChanges.remove(segment.place()));
         changed.put(command.partition(), log);
         listener.get().startAdvanced(log);
         return new Advanced(log.start());
+    }
+
+    private boolean addTiered(AddTieredSegmentCommand command) {
+        TieredSegment segment = command.segment();
+        LogTier tier = require(segment.partition()).tier();
+        boolean awaitsEncryption = !segment.isEncrypted() && keys.masterKeyId().isPresent();
+        if (awaitsEncryption || !tier.isNext(segment)) {
+            return false;
+        }
+        tier.add(segment);
+        tieredChanges.put(segment.place(), segment);
+        return true;
     }
 
     /**
@@ -226,20 +255,21 @@ public final class Logs implements StatePart {
     /** Opens the logs of the new partitions that this shard holds. */
     @Override
     public void addPartitions(Topic topic, int firstPartition) throws IOException {
-        open(topic, firstPartition, Map.of());
+        open(topic, firstPartition, Map.of(), Map.of());
     }
 
-    private void open(Topic topic, int firstPartition, Map<PartitionId, LogState> states) throws IOException {
+    private void open(Topic topic, int firstPartition, Map<PartitionId, LogState> states, Map<PartitionId, List<TieredSegment>> tiered) throws IOException {
         for (int i = firstPartition; i < topic.partitions(); i++) {
             if (topic.shardOf(i) == directory.shard()) {
                 PartitionId partition = topic.partition(i);
-                open(topic, partition, states.getOrDefault(partition, LogState.NEW));
+                open(topic, partition, states.getOrDefault(partition, LogState.NEW), tiered.getOrDefault(partition, List.of()));
             }
         }
     }
 
-    private void open(Topic topic, PartitionId partition, LogState state) throws IOException {
+    private void open(Topic topic, PartitionId partition, LogState state, List<TieredSegment> tiered) throws IOException {
         SegmentLog log = SegmentLog.open(storage, directory.partition(topic, partition), topic.segmentBytes(), state);
+        tiered.forEach(log.tier()::add);
         if (!isRecovering) {
             log.completeRecovery();
         }
@@ -270,6 +300,7 @@ public final class Logs implements StatePart {
                 unrevealed.remove(partition);
                 changed.remove(partition);
                 changes.remove(partition);
+                log.tier().segments().forEach(segment -> tieredChanges.remove(segment.place()));
             }
         }
         deleted.put(topic.id(), new DeletedTopic(topic, removed));
@@ -278,25 +309,34 @@ public final class Logs implements StatePart {
     /** @throws CorruptFileException if a log is shorter than the checkpoint recorded */
     @Override
     public void load(StateImage image) throws IOException {
+        Map<PartitionId, List<TieredSegment>> tiered =
+                image.rows(TIERED).values().stream().collect(Collectors.groupingBy(TieredSegment::partition));
         for (Topic topic : Catalog.topicsOf(image)) {
-            open(topic, 0, image.rows(LOGS));
+            open(topic, 0, image.rows(LOGS), tiered);
             for (PartitionId side : topic.logs()
                     .filter(log -> log.isSide() && image.rows(LOGS).containsKey(log))
                     .toList()) {
-                open(topic, side, image.rows(LOGS).get(side));
+                open(topic, side, image.rows(LOGS).get(side), List.of());
             }
         }
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
+        byPartition.forEach((partition, log) -> {
+            // A checkpoint deletes the files of changed logs only.
+            if (log.tier().hasPendingEviction()) {
+                changed.put(partition, log);
+            }
+        });
         Map<PartitionId, ChangedLog> files = new HashMap<>();
         changed.forEach((partition, log) -> {
             LogState state = log.state();
+            log.tier().beginCheckpoint(state);
             files.put(partition, new ChangedLog(log, state));
             changes.put(partition, state);
         });
-        delta.add(LOGS, changes.take()).files(new LogFiles(files, deleted));
+        delta.add(LOGS, changes.take()).add(TIERED, tieredChanges.take()).files(new LogFiles(files, deleted));
         changed = new HashMap<>();
         deleted = new HashMap<>();
     }

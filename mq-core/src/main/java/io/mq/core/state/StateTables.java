@@ -21,7 +21,8 @@ public final class StateTables {
             GroupRecords.SETTINGS,
             Catalog.LIFETIMES,
             Backlogs.PAGES,
-            DelayIndexes.PAGES);
+            DelayIndexes.PAGES,
+            Logs.TIERED);
 
     private StateTables() {}
 }

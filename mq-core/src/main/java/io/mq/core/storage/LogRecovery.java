@@ -90,9 +90,9 @@ final class LogRecovery {
      * Truncates the data that follows the last checkpointed or replayed batch.
      *
      * @param segments the log's segments after the replay
-     * @param start the log start offset after the replay
+     * @param start the first offset after the replay that is retained and not tiered
      * @return the number of bytes removed
-     * @throws CorruptFileException if the segment that contains the log start offset is missing
+     * @throws CorruptFileException if the segment that contains that offset is missing
      */
     long complete(LogSegment[] segments, long start) throws IOException {
         LogSegment oldest = segments[0];

@@ -343,6 +343,13 @@ final class LogSegment {
         return BatchScanner.tolerant(file, lease.file(), indexes(lease).positionBefore(offset), end);
     }
 
+    /** Builds the indexes now, instead of at the first lookup. */
+    void buildIndexes() throws IOException {
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            indexes(lease);
+        }
+    }
+
     private SegmentIndexes indexes(OpenFiles.Lease lease) throws IOException {
         SegmentIndexes indexes = activeIndexes;
         if (indexes != null) {
@@ -492,5 +499,7 @@ final class LogSegment {
         SegmentIndexes.sealed(files, directory, baseOffset).delete();
         files.forget(file);
         files.disk().delete(file);
+        // A reader may have reopened the file in between, and an open file keeps its disk space.
+        files.forget(file);
     }
 }

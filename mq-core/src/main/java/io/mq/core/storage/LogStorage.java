@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.mq.core.file.Disk;
 import java.nio.ByteBuffer;
 
@@ -8,8 +9,9 @@ import java.nio.ByteBuffer;
  *
  * @param writeBuffer the buffer in which small batches are combined into one write
  * @param tails the cache of the newest batches
+ * @param cache the cache of tiered segments; holds null if the node has no object store
  */
-public record LogStorage(OpenFiles files, ByteBuffer writeBuffer, TailCache tails) {
+public record LogStorage(OpenFiles files, ByteBuffer writeBuffer, TailCache tails, AtomicReference<SegmentCache> cache) {
 
     /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
     private static final int WRITE_BUFFER_BYTES = 256 << 10;
@@ -19,7 +21,8 @@ public record LogStorage(OpenFiles files, ByteBuffer writeBuffer, TailCache tail
         return new LogStorage(
                 new OpenFiles(disk, openFilesMax),
                 ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES),
-                new TailCache(tailBytesMax));
+                new TailCache(tailBytesMax),
+                new AtomicReference<>());
     }
 
     Disk disk() {

@@ -77,14 +77,14 @@ final class SegmentList {
     }
 
     /**
-     * Removes and returns the segments that end before the checkpoint's log start offset. Keeps the checkpoint's active
+     * Removes and returns the segments that end before an offset. Keeps the checkpoint's active
      * segment, which recovery needs.
      */
-    synchronized List<LogSegment> takeObsolete(LogState checkpoint) {
+    synchronized List<LogSegment> takeObsolete(LogState checkpoint, long before) {
         LogSegment[] all = segments;
         int count = 0;
         while (count < all.length - 1
-                && all[count + 1].baseOffset() <= checkpoint.start()
+                && all[count + 1].baseOffset() <= before
                 && all[count].baseOffset() < checkpoint.activeBase()) {
             count++;
         }

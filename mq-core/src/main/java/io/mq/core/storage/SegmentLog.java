@@ -1,5 +1,7 @@
 package io.mq.core.storage;
 
+import io.mq.core.message.TieredSegment;
+import java.util.Optional;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
@@ -15,7 +17,8 @@ import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
 /**
- * The log of one partition: batches with consecutive offsets, stored in segment files.
+ * The log of one partition: batches with consecutive offsets, stored in segment files. The oldest segments may be
+ * only {@linkplain LogTier in the object store}.
  *
  * <h2>Durability</h2>
  * Appended batches are fsynced only by {@link #force} or {@link #forceIntoSegment}. Until then, they can be recovered
@@ -36,6 +39,8 @@ public final class SegmentLog {
     private final int segmentBytes;
 
     private final SegmentList segments;
+    private final LogTier tier = new LogTier(this);
+    private final ColdReads cold;
 
     /** The first readable offset. Invariant: start <= end. */
     private volatile long start;
@@ -82,6 +87,7 @@ public final class SegmentLog {
         this.segmentBytes = segmentBytes;
         this.recovery = new LogRecovery(storage, directory, state);
         this.segments = new SegmentList(recovery.open());
+        this.cold = new ColdReads(storage, segments, tier);
         this.start = state.start();
         this.end = state.end();
         this.appended = state.end();
@@ -110,7 +116,7 @@ public final class SegmentLog {
      * @throws CorruptFileException if the segment that contains the log start offset is missing
      */
     public long completeRecovery() throws IOException {
-        long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), start);
+        long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), tier.end());
         recovery = null;
         return cutBytes;
     }
@@ -132,11 +138,16 @@ public final class SegmentLog {
         return withoutTtl;
     }
 
-    /** Returns the total size of all segments. */
+    public LogTier tier() {
+        return tier;
+    }
+
+    /** Returns the total size of all segments, whether local or tiered. */
     public long sizeInBytes() {
-        long bytes = 0;
+        long bytes = tier.bytes();
+        long tieredEnd = bytes == 0 ? 0 : tier.end();
         for (LogSegment segment : segments.all()) {
-            bytes += segment.size();
+            bytes += segment.baseOffset() < tieredEnd ? 0 : segment.size();
         }
         return bytes;
     }
@@ -313,6 +324,7 @@ public final class SegmentLog {
      * @return the batches, or an empty slice at the end of the log
      * @throws OffsetOutOfRangeException if the cursor is before the log's start or beyond its end
      * @throws CorruptFileException if the stored data is corrupt or missing
+     * @throws SegmentNotCachedException if the segment must be downloaded first
      */
     public LogSlice read(LogCursor cursor, int bytesMax) throws IOException, OffsetOutOfRangeException {
         return read(cursor, bytesMax, ByteBuffer::allocate);
@@ -350,6 +362,14 @@ public final class SegmentLog {
                 return newest;
             }
             LogSegment segment = segments.segmentFor(offset);
+            Optional<TieredSegment> tiered = cold.find(offset, segment);
+            if (tiered.isPresent()) {
+                return cold.read(tiered.get(), cursor, bytesMax, buffers);
+            }
+            if (offset < start) {
+                // Retention has just removed the segment, so the lookups above may have missed it.
+                continue;
+            }
             CorruptFileException damage = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);
@@ -373,7 +393,7 @@ public final class SegmentLog {
         }
     }
 
-    private static CorruptFileException notFound(LogSegment segment, long offset) {
+    static CorruptFileException notFound(LogSegment segment, long offset) {
         return new CorruptFileException(
                 segment.file(), segment.size(), "offset %d expected in this segment, not found".formatted(offset));
     }
@@ -398,17 +418,34 @@ public final class SegmentLog {
                 LogSegment.logFile(directory, slice.segmentBase()), (long) slice.position() + bytesBefore, damage);
     }
 
-    /** Returns the first offset appended at or after {@code timeMillis}, or the end offset if all records are older. */
+    /**
+     * Returns the first offset appended at or after {@code timeMillis}, or the end offset if all records are older.
+     *
+     * @throws SegmentNotCachedException if the time falls within a segment that must be downloaded first
+     */
     public long offsetAtTime(long timeMillis) throws IOException {
         long limit = end;
         LogSegment[] all = segments.all();
+        long olderBefore = 0;
+        for (TieredSegment tiered : tier.segments()) {
+            if (tiered.maxTimeMillis() < timeMillis) {
+                olderBefore = tiered.endOffset();
+            } else if (segments.segmentFor(tiered.baseOffset()).baseOffset() == tiered.baseOffset()) {
+                break;
+            } else {
+                return Math.max(cold.offsetAtTime(tiered, timeMillis), start);
+            }
+        }
         for (int i = 0; i < all.length; i++) {
             try {
-                long offset = all[i].size() == 0 ? -1 : all[i].offsetAtTime(timeMillis);
+                long offset = all[i].size() == 0 || all[i].baseOffset() < olderBefore ? -1 : all[i].offsetAtTime(timeMillis);
                 if (offset >= 0) {
                     return Math.max(offset, start);
                 }
             } catch (NoSuchFileException e) {
+                if (!segments.isPresent(all[i])) {
+                    return offsetAtTime(timeMillis);
+                }
                 boolean isExpired = i + 1 < all.length && all[i + 1].baseOffset() <= start;
                 if (!isExpired) {
                     throw e;
@@ -425,13 +462,19 @@ public final class SegmentLog {
 
     /**
      * Returns the append time of the record at an offset, taken from its batch header. Returns empty if the offset is
-     * out of range or unreadable. Call {@link #read} to get the actual error.
+     * out of range or unreadable. Call {@link #read} to get the actual error. For a tiered segment that is
+     * neither local nor cached, returns an estimate.
      */
     public OptionalLong findAppendTime(long offset) {
+        if (offset < start || offset >= end) {
+            return OptionalLong.empty();
+        }
+        LogSegment segment = segments.segmentFor(offset);
+        Optional<TieredSegment> tiered = cold.find(offset, segment);
         try {
-            return offset < start || offset >= end
-                    ? OptionalLong.empty()
-                    : segments.segmentFor(offset).findAppendTime(offset);
+            return tiered.isPresent()
+                    ? OptionalLong.of(cold.appendTime(tiered.get(), offset))
+                    : segment.findAppendTime(offset);
         } catch (IOException e) {
             return OptionalLong.empty();
         }
@@ -442,10 +485,11 @@ public final class SegmentLog {
      * corrupt batch if that is known, and otherwise {@code offset + 1}.
      */
     public long endOfDamage(long offset) {
+        LogSegment segment = segments.segmentFor(offset);
         try {
-            return offset < start
+            return cold.find(offset, segment).isPresent() || offset < start
                     ? offset + 1
-                    : segments.segmentFor(offset).findBatchEnd(offset).orElse(offset + 1);
+                    : segment.findBatchEnd(offset).orElse(offset + 1);
         } catch (IOException e) {
             return offset + 1;
         }
@@ -455,12 +499,17 @@ public final class SegmentLog {
     public List<LogPiece> pieces() {
         LogSegment[] all = segments.all();
         List<LogPiece> pieces = new ArrayList<>(all.length);
+        long tieredEnd = 0;
+        for (TieredSegment tiered : tier.segments()) {
+            tieredEnd = tiered.endOffset();
+            pieces.add(new LogPiece.Tiered(tieredEnd, tiered.bytes(), tiered.maxTimeMillis()));
+        }
         for (int i = 0; i < all.length; i++) {
             boolean isLast = i == all.length - 1;
             long next = isLast ? end : all[i + 1].baseOffset();
-            if (next > start && all[i].size() > 0) {
+            if (next > Math.max(start, tieredEnd) && all[i].size() > 0) {
                 LogSegment follower = isLast || all[i + 1].size() == 0 ? null : all[i + 1];
-                pieces.add(new LogPiece(all[i], next, all[i].size(), follower, maxTimeMillis));
+                pieces.add(new LocalPiece(all[i], next, all[i].size(), follower, maxTimeMillis));
             }
         }
         return pieces;
@@ -496,9 +545,10 @@ public final class SegmentLog {
         checkpointed = state;
     }
 
-    /** Deletes the segments that end before the log start offset of the last checkpoint. */
+    /** Deletes the segments that had expired or had been evicted at the last checkpoint. */
     public void deleteObsolete() throws IOException {
-        for (LogSegment segment : segments.takeObsolete(checkpointed)) {
+        LogState saved = checkpointed;
+        for (LogSegment segment : segments.takeObsolete(saved, tier.obsoleteBefore(saved))) {
             segment.delete();
         }
     }

@@ -49,7 +49,8 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new GroupSettingsTable(),
             new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes),
             new PageTable(Backlogs.PAGES),
-            new PageTable(DelayIndexes.PAGES));
+            new PageTable(DelayIndexes.PAGES),
+            new TieredSegmentTable());
 
     private final Path directory;
 

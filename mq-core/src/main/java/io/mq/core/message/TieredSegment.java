@@ -1,0 +1,110 @@
+package io.mq.core.message;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A complete segment that has been uploaded to the object store. The object's name and size determine all fields, so
+ * they can be recovered from a listing.
+ *
+ * @param endOffset the offset after the last record
+ * @param firstTimeMillis the append time of the first record
+ * @param maxTimeMillis the latest append time
+ * @param crc the CRC-32C of the object
+ */
+public record TieredSegment(
+        PartitionId partition,
+        long baseOffset,
+        long endOffset,
+        int bytes,
+        long firstTimeMillis,
+        long maxTimeMillis,
+        boolean isEncrypted,
+        int crc) {
+
+    /** The prefix of all object names. */
+    public static final String PREFIX = "tier/";
+
+    private static final Pattern NAME =
+            Pattern.compile(PREFIX + "(\\d+)/(\\d+)/(\\d+)-(\\d+)-(-?\\d+)-(\\d+)-([ep])-([0-9a-f]{8})");
+
+    /**
+     * Parses an {@linkplain #objectName object name}, or returns empty for any other text. After a crash or a leader
+     * change, a listing may have several objects with the same base offset. The one that ends last contains the
+     * records of the others.
+     */
+    public static Optional<TieredSegment> parse(String objectName, long bytes) {
+        Matcher parts = NAME.matcher(objectName);
+        if (!parts.matches() || bytes > Integer.MAX_VALUE) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new TieredSegment(
+                    new PartitionId(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2))),
+                    Long.parseLong(parts.group(3)),
+                    Long.parseLong(parts.group(4)),
+                    (int) bytes,
+                    Long.parseLong(parts.group(5)),
+                    Long.parseLong(parts.group(6)),
+                    parts.group(7).equals("e"),
+                    Integer.parseUnsignedInt(parts.group(8), 16)));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the object's name within its history. */
+    public String objectName() {
+        return String.format(
+                Locale.ROOT,
+                PREFIX + "%d/%d/%020d-%d-%d-%d-%s-%08x",
+                partition.topicId(),
+                partition.partition(),
+                baseOffset,
+                endOffset,
+                firstTimeMillis,
+                maxTimeMillis,
+                isEncrypted ? "e" : "p",
+                crc);
+    }
+
+    /** Returns the segment's key in the checkpoint table. */
+    public Place place() {
+        return new Place(partition, baseOffset);
+    }
+
+    /** Estimates a record's append time, assuming that the segment was written at a steady rate. */
+    public long estimateAppendTime(long offset) {
+        double fraction = (double) (offset - baseOffset) / Math.max(1, endOffset - 1 - baseOffset);
+        return firstTimeMillis + Math.round(fraction * (maxTimeMillis - firstTimeMillis));
+    }
+
+    public void pack(Packer out) {
+        out.add(partition).add(baseOffset).add(endOffset).add(bytes);
+        out.add(firstTimeMillis).add(maxTimeMillis).add(isEncrypted).add(crc);
+    }
+
+    public static TieredSegment unpack(Unpacker in) {
+        return new TieredSegment(
+                in.nextPartition(),
+                in.nextLong(),
+                in.nextLong(),
+                in.nextInt(),
+                in.nextLong(),
+                in.nextLong(),
+                in.nextFlag(),
+                in.nextInt());
+    }
+
+    @SuppressWarnings("ByteBufferBackingArray") // The packed buffer spans its whole array.
+    public byte[] toBytes() {
+        return Packer.pack(this::pack).array();
+    }
+
+    public static TieredSegment fromBytes(byte[] bytes) {
+        return unpack(new Unpacker(ByteBuffer.wrap(bytes)));
+    }
+}
