@@ -76,6 +76,10 @@ class ArchitectureTest {
             mayDependOn("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
+    static final ArchRule backupUsesOnlyAllowedPackages =
+            mayDependOn("backup", "objectstore", "checkpoint", "storage", "file", "error");
+
+    @ArchTest
     static final ArchRule filterUsesOnlyAllowedPackages = mayDependOn("filter", "error");
 
     @ArchTest

@@ -102,13 +102,9 @@ final class SnapshotServer implements Closeable {
     }
 
     private void delete(long number) {
-        try {
-            ServedSnapshot found = served.remove(number);
-            if (found != null) {
-                found.snapshot.close();
-            }
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "Could not delete a snapshot that was served to another node", e);
+        ServedSnapshot found = served.remove(number);
+        if (found != null) {
+            found.snapshot.close();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
@@ -67,6 +68,7 @@ public final class Broker implements Closeable {
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
     private final Shredder shredder;
+    private final Snapshots snapshots;
     private final Leadership leadership;
     private final ClusterOperations cluster;
     private final Optional<NodeMembership> membership;
@@ -91,6 +93,7 @@ public final class Broker implements Closeable {
             BrokerStatus status,
             AccessEntries accessEntries,
             Shredder shredder,
+            Snapshots snapshots,
             Leadership leadership,
             ClusterOperations cluster,
             Optional<NodeMembership> membership) {
@@ -110,6 +113,7 @@ public final class Broker implements Closeable {
         this.status = status;
         this.accessEntries = accessEntries;
         this.shredder = shredder;
+        this.snapshots = snapshots;
         this.leadership = leadership;
         this.cluster = cluster;
         this.membership = membership;
@@ -194,6 +198,10 @@ public final class Broker implements Closeable {
 
     public RetentionHold retentionHold() {
         return new RetentionHold(shards);
+    }
+
+    public Snapshots snapshots() {
+        return snapshots;
     }
 
     public Shredder shredder() {
@@ -283,6 +291,7 @@ public final class Broker implements Closeable {
     }
 
     private void closeInOrder() throws IOException {
+        snapshots.stop();
         drain();
         threads.stopMaintenance();
         for (Shard shard : shards.all()) {

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.fetch.MessageFetcher;
@@ -329,6 +330,7 @@ final class BrokerAssembly {
                 configurer,
                 queues);
 
+        Snapshots snapshots = new Snapshots(config.snapshots(), Optional.empty(), shards, platform, Version.current());
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
         if (membership.isPresent()) {
             membership.get().opened(shards.all().stream().map(Shard::data).toList());
@@ -361,6 +363,7 @@ final class BrokerAssembly {
                 limiter.evictSomeIdle();
             }
         });
+        snapshots.startOn(threads.maintenance(), diskSpace);
         BrokerStatus status = new BrokerStatus(
                 config,
                 directory,
@@ -403,6 +406,7 @@ final class BrokerAssembly {
                 status,
                 new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, encryption, keyring),
+                snapshots,
                 shards.catalog().leadership(),
                 cluster,
                 membership);

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.backup.SnapshotConfig;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.ShardDataConfig;
@@ -25,6 +26,7 @@ public record BrokerConfig(
         DeliveryConfig delivery,
         Limits limits,
         BrokerMaintenance.Schedule maintenance,
+        SnapshotConfig snapshots,
         int segmentBytes,
         long freeBytesMin,
         int deliveryThreads,
@@ -90,6 +92,7 @@ public record BrokerConfig(
                         configuration.get(LimitSettings.GROUP_MEMBERS_MAX)),
                 Limits.from(configuration),
                 BrokerMaintenance.Schedule.from(configuration),
+                SnapshotConfig.from(configuration),
                 Math.toIntExact(configuration.get(StorageSettings.SEGMENT_BYTES)),
                 configuration.get(StorageSettings.FREE_BYTES_MIN),
                 configuration.get(DeliverySettings.DELIVERY_THREADS),

@@ -1,5 +1,9 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.storage.SegmentRewrite;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
@@ -50,8 +54,16 @@ public final class Checkpointer {
     /** File cleanup that is postponed because an open snapshot may still need the files. Guarded by {@code this}. */
     private LogFiles deferredCleanup = LogFiles.NONE;
 
-    /** Guarded by {@code this}. */
-    private int openSnapshots;
+    /** The snapshots that other nodes are fetching, by number. Guarded by {@code this}. */
+    private final Map<Long, OutgoingSnapshot> transfers = new HashMap<>();
+
+    /** The snapshots that are being uploaded as a backup, by number. Guarded by {@code this}. */
+    private final Map<Long, OutgoingSnapshot> backups = new HashMap<>();
+
+    /** Changes that {@link #pinAt} has collected, or null. Accessed only while no command is being applied. */
+    private CollectedChanges changesAtCut;
+
+    private volatile boolean isDiskFull;
 
     /** The number of snapshots opened so far, used to give each a unique number. Guarded by {@code this}. */
     private long snapshots;
@@ -69,8 +81,10 @@ public final class Checkpointer {
      * The state changes collected for one checkpoint.
      *
      * @param journalBytes the number of bytes that the journal had written when the state changes were collected
+     * @param backup receives the saved checkpoint, if a backup has asked for it
      */
-    private record CollectedChanges(StateDelta delta, long journalBytes) {}
+    private record CollectedChanges(
+            StateDelta delta, long journalBytes, Optional<CompletableFuture<PinnedCheckpoint>> backup) {}
 
     public Checkpointer(ShardState state, CheckpointStore store, ShardDirectory directory, LongSupplier nanoClock) {
         this.state = state;
@@ -110,28 +124,82 @@ public final class Checkpointer {
         }
         save(delta);
         coveredBytes.set(taken.get().journalBytes);
-        if (openSnapshots == 0) {
-            // Let the journal discard old entries only if no snapshot is open. A node that fetches a snapshot also
-            // needs the entries after that snapshot.
+        if (transfers.isEmpty()) {
+            // A node that fetches a snapshot also needs the entries after that snapshot. A backup does not, so a slow
+            // object store never makes the journal grow.
             journal.release(delta.applied());
         }
-        return true;
+        if (taken.get().backup.isEmpty()) {
+            return true;
+        }
+        PinnedCheckpoint pinned = pin();
+        if (!taken.get().backup.get().complete(pinned)) {
+            pinned.files().close();
+        }
+        // That checkpoint was at an earlier cut, but the caller expects one that includes all commands so far.
+        return checkpoint(journal);
+    }
+
+    /** Takes a checkpoint, and opens it for a backup. */
+    public synchronized PinnedCheckpoint pinNow(Journal journal) throws IOException {
+        if (!checkpoint(journal)) {
+            throw new IOException("the disk is too full for a checkpoint");
+        }
+        return pin();
+    }
+
+    /**
+     * Makes the next checkpoint save the state as it is now, and open it for a backup. Call this on the thread that
+     * applies commands. It does not block. The future stays incomplete if that checkpoint is impossible or fails.
+     */
+    public void pinAt(LogPosition applied, Journal journal, CompletableFuture<PinnedCheckpoint> backup) {
+        if (changesAtCut == null) {
+            changesAtCut = state.takeDelta(applied)
+                    .map(delta -> new CollectedChanges(delta, journal.bytesWritten(), Optional.of(backup)))
+                    .orElse(null);
+        }
+    }
+
+    private PinnedCheckpoint pin() throws IOException {
+        StateImage image = store.load();
+        return new PinnedCheckpoint(image, open(image, backups));
+    }
+
+    /** While the disk is full, obsolete files are deleted even if a backup has yet to upload them. */
+    public void setDiskFull(boolean isFull) {
+        if (isFull && !isDiskFull) {
+            requestCheckpoint();
+        }
+        isDiskFull = isFull;
     }
 
     /** Opens the last checkpoint and its segment files as a snapshot for another node to fetch. */
     public synchronized OutgoingSnapshot openSnapshot() throws IOException {
-        StateImage image = store.load();
-        openSnapshots++;
-        return OutgoingSnapshot.of(directory, image, ++snapshots, this::snapshotClosed);
+        return open(store.load(), transfers);
     }
 
-    /** Returns whether another node is currently fetching a snapshot. */
+    private OutgoingSnapshot open(StateImage image, Map<Long, OutgoingSnapshot> registry) throws IOException {
+        long number = ++snapshots;
+        OutgoingSnapshot snapshot = OutgoingSnapshot.of(directory, image, number, () -> snapshotClosed(number));
+        registry.put(number, snapshot);
+        return snapshot;
+    }
+
+    /** Returns whether another node or a backup is currently reading a snapshot. */
     public synchronized boolean hasOpenSnapshots() {
-        return openSnapshots > 0;
+        return !transfers.isEmpty() || !backups.isEmpty();
     }
 
-    private synchronized void snapshotClosed() {
-        openSnapshots--;
+    /** Replaces a segment file with its rewritten copy, unless an open snapshot may be reading that file. */
+    public synchronized void replaceUnlessInSnapshot(SegmentRewrite finished) throws IOException {
+        if (!hasOpenSnapshots()) {
+            finished.replaceOriginal();
+        }
+    }
+
+    private synchronized void snapshotClosed(long number) {
+        transfers.remove(number);
+        backups.remove(number);
         // Request a checkpoint, which deletes the files that were retained for the snapshot.
         isCheckpointRequested = true;
     }
@@ -150,6 +218,8 @@ public final class Checkpointer {
         AtomicBoolean isReplaced = new AtomicBoolean();
         LogPosition installed = replica.install(image.applied(), () -> {
             snapshot.accept();
+            changesAtCut = null;
+            backups.values().forEach(OutgoingSnapshot::markReplaced);
             state.discard();
             IncomingSnapshot.finish(directory, store);
             state.replaceBy(image);
@@ -175,8 +245,13 @@ public final class Checkpointer {
             // which case only the journal still has that data. A checkpoint would let the journal discard it.
             throw new IllegalStateException("the journal has failed; restart mq, which verifies all files");
         }
+        if (changesAtCut != null) {
+            CollectedChanges earlier = changesAtCut;
+            changesAtCut = null;
+            return Optional.of(earlier);
+        }
         long journalBytes = journal.bytesWritten();
-        return state.takeDelta(applied).map(delta -> new CollectedChanges(delta, journalBytes));
+        return state.takeDelta(applied).map(delta -> new CollectedChanges(delta, journalBytes, Optional.empty()));
     }
 
     /**
@@ -227,7 +302,7 @@ public final class Checkpointer {
      */
     private void deleteObsoleteFiles(LogFiles newlySaved) {
         LogFiles saved = deferredCleanup.followedBy(newlySaved);
-        if (openSnapshots > 0) {
+        if (!transfers.isEmpty() || (!backups.isEmpty() && !isDiskFull)) {
             deferredCleanup = saved;
             return;
         }

@@ -1,5 +1,9 @@
 package io.mq.core.checkpoint;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CheckedFile;
 import io.mq.core.file.Disk;
@@ -21,23 +25,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A checkpoint that another node fetches file by file. It consists of the state image and the segments that the
+ * A checkpoint that another node or a backup reads file by file. It consists of the state image and the segments that the
  * checkpoint fsynced. None of these files are deleted while the snapshot is open.
  *
  * <p>Thread-safe. Calling threads must not be interrupted.
  */
 public final class OutgoingSnapshot implements Closeable {
 
+    private static final Logger LOG = System.getLogger(OutgoingSnapshot.class.getName());
+
     private final Disk disk;
     private final long number;
     private final LogPosition position;
     private final Path image;
     private final List<SnapshotPiece> pieces = new ArrayList<>();
-    private final List<Path> files = new ArrayList<>();
+    private final Map<SnapshotPiece, Path> files = new HashMap<>();
     private final Runnable onClose;
 
     /** Guarded by {@code this}. */
     private boolean isClosed;
+
+    private volatile boolean isReplaced;
 
     private OutgoingSnapshot(Disk disk, long number, LogPosition position, Path image, Runnable onClose) {
         this.disk = disk;
@@ -90,8 +98,9 @@ public final class OutgoingSnapshot implements Closeable {
     }
 
     private void add(String name, Path file, long bytes) {
-        pieces.add(new SnapshotPiece(name, bytes));
-        files.add(file);
+        SnapshotPiece piece = new SnapshotPiece(name, bytes);
+        pieces.add(piece);
+        files.put(piece, file);
     }
 
     /** Returns a number that identifies this snapshot among those that the shard has opened since startup. */
@@ -108,6 +117,28 @@ public final class OutgoingSnapshot implements Closeable {
         return List.copyOf(pieces);
     }
 
+    public SnapshotPiece image() {
+        return pieces.get(0);
+    }
+
+    public List<SnapshotPiece> segments() {
+        return List.copyOf(pieces.subList(1, pieces.size()));
+    }
+
+    /** Opens a piece's file, which may have grown beyond the piece's size. */
+    public DiskFile open(SnapshotPiece piece) throws IOException {
+        return disk.open(files.get(piece));
+    }
+
+    /** Returns whether the shard's files have been replaced with another node's, which invalidates what was read. */
+    public boolean isReplaced() {
+        return isReplaced;
+    }
+
+    void markReplaced() {
+        isReplaced = true;
+    }
+
     /**
      * Reads from a piece (one file of the snapshot) until the target buffer is full or the piece ends.
      *
@@ -121,22 +152,26 @@ public final class OutgoingSnapshot implements Closeable {
         if (target.remaining() > rest) {
             target.limit(target.position() + (int) rest);
         }
-        try (DiskFile file = disk.open(files.get(piece))) {
+        try (DiskFile file = disk.open(files.get(pieces.get(piece)))) {
             file.readFully(target, offset);
         }
         if (target.hasRemaining()) {
-            throw new IOException("%s ends before byte %d".formatted(files.get(piece), offset + target.limit()));
+            throw new IOException("%s ends before byte %d".formatted(files.get(pieces.get(piece)), offset + target.limit()));
         }
     }
 
     /** Releases the snapshot's files. Idempotent. */
     @Override
-    public synchronized void close() throws IOException {
+    public synchronized void close() {
         if (isClosed) {
             return;
         }
         isClosed = true;
         onClose.run();
-        disk.delete(image);
+        try {
+            disk.delete(image);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not delete the image of a snapshot; the next start deletes it", e);
+        }
     }
 }

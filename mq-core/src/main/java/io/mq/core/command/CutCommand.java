@@ -1,13 +1,16 @@
 package io.mq.core.command;
 
+import java.time.Duration;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 
 /**
  * Marks the position in a shard's log at which a snapshot of several shards is taken. Returns false and does nothing if
  * the shard has already passed a cut of this or a later {@linkplain BeginStoreEpochCommand epoch}.
+ *
+ * @param pauseMax how long a replica waits here for the other shards of its node
  */
-public record CutCommand(long epoch) implements PackedCommand<Boolean> {
+public record CutCommand(long epoch, Duration pauseMax) implements PackedCommand<Boolean> {
 
     @Override
     public CommandType type() {
@@ -16,10 +19,10 @@ public record CutCommand(long epoch) implements PackedCommand<Boolean> {
 
     @Override
     public void pack(Packer out) {
-        out.add(epoch);
+        out.add(epoch).add(pauseMax);
     }
 
     static CutCommand unpack(Unpacker in) {
-        return new CutCommand(in.nextLong());
+        return new CutCommand(in.nextLong(), in.nextDuration());
     }
 }

@@ -37,6 +37,9 @@ public interface StateMachine {
     /** Called after all commands of a Raft log entry have been applied, with the entry's checksum. */
     default void entryApplied(long index, int crc) {}
 
+    /** Called after a Raft log entry has been applied and {@linkplain #reveal revealed}. May block briefly. */
+    default void betweenEntries(LogPosition applied) {}
+
     /**
      * Writes the batches appended since the last call to their segments, without fsync, and makes them visible to
      * readers.

@@ -15,6 +15,7 @@ public final class Settings {
             StorageSettings.GROUP,
             EncryptionSettings.GROUP,
             RetentionSettings.GROUP,
+            SnapshotSettings.GROUP,
             DeliverySettings.GROUP,
             LimitSettings.GROUP,
             GrpcSettings.GROUP,

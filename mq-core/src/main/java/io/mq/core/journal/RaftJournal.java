@@ -263,6 +263,7 @@ public final class RaftJournal extends QueuedJournal {
                     applied = position;
                     bytesWritten.addAndGet(entry.remaining());
                     reveal();
+                    stateMachine.betweenEntries(position);
                     return completions;
                 } catch (RuntimeException | Error e) {
                     stop(e);

@@ -240,6 +240,11 @@ public final class ShardState implements StateMachine {
     }
 
     @Override
+    public void betweenEntries(LogPosition applied) {
+        store.betweenEntries(applied);
+    }
+
+    @Override
     public boolean reveal() {
         try {
             return logs.reveal();

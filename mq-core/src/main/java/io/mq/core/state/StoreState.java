@@ -1,5 +1,7 @@
 package io.mq.core.state;
 
+import io.mq.core.command.LogPosition;
+import java.util.function.BiConsumer;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.command.CutCommand;
@@ -24,6 +26,11 @@ public final class StoreState implements StatePart {
 
     private final FeatureLevel table;
     private volatile Map<String, Long> numbers = Map.of();
+
+    /** The cut in the entry that is being applied, or null. */
+    private CutCommand newCut;
+
+    private volatile BiConsumer<CutCommand, LogPosition> cutListener = (cut, position) -> {};
 
     StoreState(FeatureLevel table) {
         this.table = table;
@@ -98,7 +105,20 @@ public final class StoreState implements StatePart {
             return false;
         }
         put(Map.of(CUT, command.epoch()));
+        newCut = command;
         return true;
+    }
+
+    /** Sets the listener that runs after each Raft log entry with a cut. No entry is applied until it returns. */
+    public void onCut(BiConsumer<CutCommand, LogPosition> listener) {
+        cutListener = listener;
+    }
+
+    void betweenEntries(LogPosition applied) {
+        if (newCut != null) {
+            cutListener.accept(newCut, applied);
+            newCut = null;
+        }
     }
 
     @Override

@@ -89,13 +89,14 @@ public final class SegmentRewrite implements Closeable {
     /**
      * Rewrites about {@code bytesMax} more bytes.
      *
-     * @return true if the rewrite has finished, or is no longer needed
+     * @return true if the rewrite has finished, so that {@link #replaceOriginal} may be called
      * @throws CorruptFileException if the original segment is corrupt; that segment is left unchanged
      */
     public boolean advance(int bytesMax) throws IOException {
         LogSlice slice = segment.read(cursor, bytesMax, ByteBuffer::allocate);
         if (slice.isEmpty()) {
-            complete();
+            file.force();
+            verify();
             return true;
         }
         for (RecordBatch batch : slice.batches()) {
@@ -110,9 +111,8 @@ public final class SegmentRewrite implements Closeable {
         return false;
     }
 
-    private void complete() throws IOException {
-        file.force();
-        verify();
+    /** Replaces the segment's file, unless the segment has been deleted. The rewrite must have finished. */
+    public void replaceOriginal() throws IOException {
         log.replace(segment, path, size);
     }
 

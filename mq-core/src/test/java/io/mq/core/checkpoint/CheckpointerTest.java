@@ -1,5 +1,8 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.journal.Journal;
+import io.mq.core.storage.SegmentRewrite;
+import java.util.concurrent.CompletableFuture;
 import static io.mq.core.broker.shard.ShardDataFixture.NOW;
 import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.append;
@@ -345,6 +348,56 @@ class CheckpointerTest {
         fixture.close();
         ShardDataFixture.open(disk, store).close();
         assertThat(segments()).isEmpty();
+    }
+
+    @Test
+    void backupRetainsSegmentsUntilTheDiskIsFullButNeverTheJournal() throws IOException {
+        publish(10);
+        try (OutgoingSnapshot backup = checkpointer().pinNow(fixture.data().journal()).files()) {
+            publish(1500);
+            fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
+            fixture.data().checkpoint();
+            backup.open(backup.segments().get(0)).close();
+            create("other");
+            assertThat(disk.files()).filteredOn(file -> file.toString().endsWith(".journal")).hasSizeLessThan(3);
+
+            checkpointer().setDiskFull(true);
+            fixture.data().checkpoint();
+            assertThat(segments()).isEmpty();
+        }
+    }
+
+    @Test
+    void backupHasTheStateAtTheCutAndTheCheckpointStillCoversLaterCommands() throws IOException {
+        CompletableFuture<PinnedCheckpoint> backup = new CompletableFuture<>();
+        Journal journal = fixture.data().journal();
+        publish(3);
+        journal.view(position -> {
+            checkpointer().pinAt(position, journal, backup);
+            return position;
+        }).join();
+        publish(2);
+        fixture.data().checkpoint();
+
+        assertThat(backup.join().state().rows(Logs.LOGS).get(topic.partition(0)).end()).isEqualTo(3);
+        assertThat(store.load().rows(Logs.LOGS).get(topic.partition(0)).end()).isEqualTo(5);
+    }
+
+    @Test
+    void rewriteDoesNotReplaceAFileOfASnapshotThatWasOpenedMeanwhile() throws IOException {
+        publish(100);
+        fixture.data().checkpoint();
+        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(fixture.log(topic.partition(0)), batch -> batch).orElseThrow()) {
+            assertThat(rewrite.advance(1 << 20)).isFalse();
+            assertThat(rewrite.advance(1 << 20)).isTrue();
+            OutgoingSnapshot snapshot = checkpointer().openSnapshot();
+            checkpointer().replaceUnlessInSnapshot(rewrite);
+            assertThat(disk.files()).anyMatch(file -> file.toString().endsWith(".rewritten"));
+
+            snapshot.close();
+            checkpointer().replaceUnlessInSnapshot(rewrite);
+            assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(".rewritten"));
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Record;
@@ -173,7 +174,7 @@ final class CommandMix {
         } else if (dice < 49) {
             // Enable encryption only rarely, because it cannot be turned off and plaintext batches need testing too.
             isEncrypting |= random.nextInt(6) == 0;
-            return isEncrypting ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BarrierCommand();
+            return isEncrypting ? new UseMasterKeyCommand(1 + random.nextInt(2)) : new BeginStoreEpochCommand(1);
         } else if (dice < 50) {
             return new ExpireProducersCommand(List.of(1L, 1L + random.nextInt(PRODUCERS)), anyTime());
         } else if (dice < 65) {

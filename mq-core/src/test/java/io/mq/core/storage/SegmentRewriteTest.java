@@ -50,6 +50,7 @@ class SegmentRewriteTest {
             while (!rewrite.advance(300)) {
                 assertThat(rewrite.bytes()).isPositive();
             }
+            rewrite.replaceOriginal();
         }
     }
 
@@ -184,6 +185,7 @@ class SegmentRewriteTest {
             fixture.log().checkpointed(fixture.forced());
             fixture.log().deleteObsolete();
             assertThat(rewrite.advance(10_000)).isTrue();
+            rewrite.replaceOriginal();
         } catch (NoSuchFileException e) {
             // Also acceptable: the rewrite fails because the segment's file has been deleted.
         }

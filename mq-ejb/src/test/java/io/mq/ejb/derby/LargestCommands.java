@@ -1,6 +1,9 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.command.ResumeRetentionCommand;
+import io.mq.core.command.BeginStoreEpochCommand;
+import io.mq.core.command.CommitSnapshotCommand;
+import io.mq.core.command.CutCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -210,6 +213,9 @@ final class LargestCommands {
                 new ResumeRetentionCommand(),
                 new BarrierCommand(),
                 new PaddingCommand(),
+                new BeginStoreEpochCommand(Long.MAX_VALUE),
+                new CommitSnapshotCommand(1, Long.MAX_VALUE, Long.MAX_VALUE),
+                new CutCommand(Long.MAX_VALUE, Duration.ZERO),
                 new CreateTopicCommand(name(), 1, CONFIG, SEGMENT_BYTES_MAX, NOW),
                 new CreateTopicCommand(name(), 2, CONFIG, SEGMENT_BYTES_MAX, NOW, 2),
                 new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW),

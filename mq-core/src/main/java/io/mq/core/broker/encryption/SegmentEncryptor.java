@@ -70,8 +70,7 @@ final class SegmentEncryptor {
             if (shard.state().keys().masterKeyId().isEmpty()) {
                 continue;
             }
-            // Skip the rewrite while another node is fetching a snapshot, because the snapshot includes the segment
-            // files.
+            // A file cannot be replaced while a snapshot is open, so a rewrite would be wasted.
             boolean isAllowed = !shard.data().checkpointer().hasOpenSnapshots();
             for (PartitionId partition : partitions(shard)) {
                 Optional<SegmentLog> log = shard.state().logs().find(partition);
@@ -120,8 +119,11 @@ final class SegmentEncryptor {
         }
         try (SegmentRewrite rewrite = begun.get()) {
             // Finish the whole segment even if that exceeds the byte budget, because a partial rewrite is discarded.
-            while (!isStopping.getAsBoolean() && !rewrite.advance(STEP_BYTES)) {
-                LOG.log(Level.DEBUG, "Encrypting a segment of {0}", partition);
+            while (!isStopping.getAsBoolean()) {
+                if (rewrite.advance(STEP_BYTES)) {
+                    shard.data().checkpointer().replaceUnlessInSnapshot(rewrite);
+                    break;
+                }
             }
             return rewrite.bytes();
         }

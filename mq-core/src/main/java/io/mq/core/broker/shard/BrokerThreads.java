@@ -62,7 +62,7 @@ public record BrokerThreads(
                 named("mq-journal"));
     }
 
-    private static ThreadFactory named(String name) {
+    public static ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
         return task -> {
             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());

@@ -209,6 +209,11 @@ public final class RecoveryMemory {
         }
 
         @Override
+        public void betweenEntries(LogPosition applied) {
+            state.betweenEntries(applied);
+        }
+
+        @Override
         public boolean reveal() {
             return state.reveal();
         }

@@ -1,0 +1,114 @@
+package io.mq.core.backup;
+
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Reads and writes the manifests in an object store. Thread-safe; all methods block on the store.
+ *
+ * <p>A manifest is first staged, then committed in the journal, and only then published. A restore cannot read the
+ * journal, so this order keeps it from choosing the uncommitted snapshot of a former leader, whose objects the new
+ * leader may already have deleted.
+ */
+public final class SnapshotRepository {
+
+    static final String STAGED = "staged/";
+
+    /** The manifests of all histories share one prefix, so that listing them does not list any segments. */
+    private static final String MANIFESTS = "manifests/";
+
+    private final ObjectStore store;
+
+    /**
+     * The snapshots in a store.
+     *
+     * @param snapshots the snapshots of all histories, newest first
+     * @param unreadable describes each manifest that is damaged or too new
+     */
+    public record Listing(List<SnapshotSummary> snapshots, List<String> unreadable) {}
+
+    public SnapshotRepository(ObjectStore store) {
+        this.store = store;
+    }
+
+    public Listing list() throws IOException {
+        List<SnapshotSummary> snapshots = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
+        for (SnapshotId id : ids()) {
+            try {
+                snapshots.add(decode(id, ManifestCodec.SUMMARY_BYTES_MAX, ManifestCodec::decodeSummary));
+            } catch (CorruptObjectException e) {
+                unreadable.add(e.getMessage());
+            } catch (NoSuchObjectException e) {
+                // The snapshot has just been pruned.
+            }
+        }
+        // Within a history, the numbers give the order even if a clock was wrong.
+        Map<History, Instant> latest = new HashMap<>();
+        snapshots.forEach(each -> latest.putIfAbsent(each.id().history(), each.time()));
+        snapshots.sort(Comparator.comparing(each -> latest.get(each.id().history()), Comparator.reverseOrder()));
+        return new Listing(snapshots, unreadable);
+    }
+
+    /** Returns the snapshots of one history, newest first. */
+    public List<SnapshotId> ids(History history) throws IOException {
+        return ids().stream().filter(id -> id.history().equals(history)).toList();
+    }
+
+    private List<SnapshotId> ids() throws IOException {
+        List<SnapshotId> ids = new ArrayList<>();
+        store.list(MANIFESTS, (key, bytes) -> SnapshotId.parse(key.substring(MANIFESTS.length())).ifPresent(ids::add));
+        ids.sort(Comparator.comparingLong(SnapshotId::number).reversed());
+        return ids;
+    }
+
+    /**
+     * Reads and verifies a manifest.
+     *
+     * @throws NoSuchObjectException if the snapshot does not exist
+     * @throws CorruptObjectException if the manifest is damaged or too new
+     */
+    public Manifest read(SnapshotId id) throws IOException {
+        return decode(id, Integer.MAX_VALUE, ManifestCodec::decode);
+    }
+
+    private <T> T decode(SnapshotId id, int bytesMax, Function<byte[], T> decoder) throws IOException {
+        try (InputStream in = store.get(MANIFESTS + id)) {
+            return decoder.apply(in.readNBytes(bytesMax));
+        } catch (IllegalArgumentException e) {
+            throw new CorruptObjectException(store, MANIFESTS + id, e.getMessage());
+        }
+    }
+
+    public void stage(Manifest manifest, long epoch) throws IOException {
+        byte[] bytes = ManifestCodec.encode(manifest);
+        store.put(manifest.id().history().key(STAGED + epoch), bytes.length, () -> new ByteArrayInputStream(bytes));
+    }
+
+    /**
+     * Makes a committed snapshot visible.
+     *
+     * @throws NoSuchObjectException if no manifest was staged in that epoch
+     */
+    public void publish(SnapshotId id, long epoch) throws IOException {
+        String staged = id.history().key(STAGED + epoch);
+        store.copy(staged, MANIFESTS + id);
+        store.delete(staged);
+    }
+
+    void delete(SnapshotId id) throws IOException {
+        store.delete(MANIFESTS + id);
+    }
+}

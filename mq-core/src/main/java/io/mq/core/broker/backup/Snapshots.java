@@ -1,0 +1,309 @@
+package io.mq.core.broker.backup;
+
+import io.mq.core.broker.maintenance.BrokerMaintenance;
+import io.mq.core.broker.shard.DiskSpace;
+import java.util.concurrent.ScheduledExecutorService;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.backup.SnapshotRepository;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.shard.BrokerThreads;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.CommitSnapshotCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.state.StoreState;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Runs snapshot jobs on request and on a schedule. Jobs run one at a time, on the leader of the catalog shard.
+ *
+ * <p>Thread-safe. Only this class's own threads wait for the store.
+ */
+public final class Snapshots {
+
+    private static final Logger LOG = System.getLogger(Snapshots.class.getName());
+    private static final int UNFINISHED_JOBS_MAX = 8;
+    private static final int REMEMBERED_JOBS_MAX = 50;
+    private static final int LISTINGS_MAX = 16;
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+
+    private final SnapshotConfig config;
+    private final Optional<ObjectStore> store;
+    private final Optional<SnapshotOperations> operations;
+    private final Shards shards;
+    private final BrokerPlatform platform;
+    private final ExecutorService jobThread = Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot"));
+    private final ExecutorService listThread = Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot-list"));
+    private final Semaphore listings = new Semaphore(LISTINGS_MAX);
+    private volatile boolean isStopping;
+
+    /** Whether the last committed snapshot is known to be published. False after a leader change or a failure. */
+    private volatile boolean isPublished;
+
+    // The remaining fields are guarded by this.
+    private final Deque<JobProgress> jobs = new ArrayDeque<>();
+    private final Map<SnapshotJob.Kind, String> problems = new EnumMap<>(SnapshotJob.Kind.class);
+    private CompletableFuture<Void> lastJob = CompletableFuture.completedFuture(null);
+    private int unfinishedJobs;
+    private long failures;
+    private long uploadedBytes;
+    private long nextAttemptNanos;
+    private long nextCleanupNanos;
+
+    private interface Work {
+        void run(SnapshotOperations operations, JobProgress job) throws IOException;
+    }
+
+    /** Call this before the shards start to apply entries. A node without a store still takes part in cuts. */
+    public Snapshots(SnapshotConfig config, Optional<ObjectStore> store, Shards shards, BrokerPlatform platform, String version) {
+        this.config = config;
+        this.store = store;
+        this.shards = shards;
+        this.platform = platform;
+        ConsistentCut cut = new ConsistentCut(shards, platform.nanoClock());
+        this.operations = store.map(objects -> new SnapshotOperations(objects, shards, cut, platform, version));
+        this.nextAttemptNanos = platform.nanoClock().getAsLong();
+        this.nextCleanupNanos = nextAttemptNanos;
+    }
+
+    /** @param isFull whether to upload everything, instead of only what the last snapshot lacks */
+    public SnapshotJob create(boolean isFull) {
+        return submit(SnapshotJob.Kind.CREATE, (steps, job) -> steps.create(isFull, job));
+    }
+
+    /** Verifies a snapshot, by default this cluster's newest. The job fails with {@code CORRUPT_DATA} on damage. */
+    public SnapshotJob verify(Optional<SnapshotId> id, boolean isDeep) {
+        return submit(SnapshotJob.Kind.VERIFY, (steps, job) -> steps.verify(id, isDeep, job));
+    }
+
+    /** Deletes all but this cluster's newest snapshots. The default number is {@code mq.snapshot.keep}. */
+    public SnapshotJob prune(OptionalInt keep) {
+        int kept = keep.orElse(config.keep());
+        if (kept < 1) {
+            throw BrokerException.of(Reason.INVALID_FIELD, "keep must be at least 1, because the newest snapshot is never pruned", Map.of("field", "keep"));
+        }
+        return submit(SnapshotJob.Kind.PRUNE, (steps, job) -> steps.prune(kept, job));
+    }
+
+    public SnapshotJob job(String id) {
+        return status().jobs().stream()
+                .filter(job -> job.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> BrokerException.of(
+                        Reason.SNAPSHOT_NOT_FOUND,
+                        "this node does not know the job, which ends at a restart or a leader change; see 'mq snapshot list', and start it again if necessary"));
+    }
+
+    /** Lists the snapshots of all histories in the store. */
+    public synchronized CompletableFuture<SnapshotRepository.Listing> list() {
+        ObjectStore objects = requireStore();
+        BrokerException slow = new ObjectStoreException("%s is slow to respond; check the store, and try again".formatted(objects.url())).toBrokerException();
+        if (!listings.tryAcquire()) {
+            throw slow;
+        }
+        CompletableFuture<SnapshotRepository.Listing> listing = new CompletableFuture<>();
+        listThread.execute(() -> {
+            try {
+                if (!listing.isDone()) {
+                    listing.complete(new SnapshotRepository(objects).list());
+                }
+            } catch (IOException | RuntimeException e) {
+                listing.completeExceptionally(e);
+            } finally {
+                listings.release();
+            }
+        });
+        return listing.orTimeout(LIST_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
+            throw failure instanceof TimeoutException ? slow : toBrokerException(failure);
+        });
+    }
+
+    public synchronized SnapshotStatus status() {
+        Optional<History> history = Optional.of(state().historyId()).filter(id -> id != 0).map(History::new);
+        Optional<CommitSnapshotCommand> last = state().lastSnapshot();
+        return new SnapshotStatus(
+                store.map(ObjectStore::url),
+                config,
+                history,
+                history.flatMap(own -> last.map(snapshot -> new SnapshotId(own, snapshot.number()))),
+                last.map(snapshot -> Instant.ofEpochMilli(snapshot.timeMillis())),
+                jobs.stream().map(JobProgress::describe).toList(),
+                problems.values().stream().findFirst(),
+                failures,
+                uploadedBytes);
+    }
+
+    private StoreState state() {
+        return shards.catalog().state().store();
+    }
+
+    /** Starts the periodic check for a snapshot or cleanup that is due. */
+    public void startOn(ScheduledExecutorService scheduler, DiskSpace diskSpace) {
+        if (store.isPresent()) {
+            BrokerMaintenance.repeat(scheduler, "snapshot schedule", TICK, () -> step(diskSpace.isFull()));
+        }
+    }
+
+    private synchronized void step(boolean isDiskFull) {
+        shards.all().forEach(shard -> shard.data().checkpointer().setDiskFull(isDiskFull));
+        long now = platform.nanoClock().getAsLong();
+        if (!shards.catalog().leadership().isLeading() || isStopping) {
+            problems.clear();
+            isPublished = false;
+            nextCleanupNanos = now;
+        } else if (unfinishedJobs == 0 && shards.haveLevel(FeatureLevels.RELEASE_0_4)) {
+            if (now - nextAttemptNanos >= 0 && isSnapshotDue()) {
+                var unused = submit(SnapshotJob.Kind.CREATE, this::createAndPrune);
+            } else if (now - nextCleanupNanos >= 0) {
+                nextCleanupNanos = now + config.cleanupInterval().toNanos();
+                var unused = enqueue(SnapshotJob.Kind.PRUNE, this::cleanUp);
+            }
+        }
+    }
+
+    private boolean isSnapshotDue() {
+        // A node that was started on an empty disk after a disaster must not add an empty "newest" snapshot.
+        if (config.interval().isEmpty() || shards.catalog().state().isNew()) {
+            return false;
+        }
+        long lastMillis = state().lastSnapshot().map(CommitSnapshotCommand::timeMillis).orElse(0L);
+        // The absolute value keeps the schedule running after the clock was set back.
+        return Math.abs(platform.clock().millis() - lastMillis) >= config.interval().get().toMillis();
+    }
+
+    private void createAndPrune(SnapshotOperations steps, JobProgress job) throws IOException {
+        steps.create(false, job);
+        var unused = enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), pruning));
+    }
+
+    private void cleanUp(SnapshotOperations steps, JobProgress job) throws IOException {
+        if (!isPublished) {
+            // The first epoch also gives a new cluster its history id, for which tiered storage waits.
+            var unused = steps.beginEpoch();
+            isPublished = true;
+        }
+        steps.cleanUp(job);
+    }
+
+    private synchronized SnapshotJob submit(SnapshotJob.Kind kind, Work work) {
+        if (unfinishedJobs >= UNFINISHED_JOBS_MAX) {
+            throw BrokerException.of(Reason.LIMIT_REACHED, "at most %d snapshot jobs can wait or run; try again when one has finished".formatted(UNFINISHED_JOBS_MAX));
+        }
+        JobProgress job = enqueue(kind, work);
+        jobs.addFirst(job);
+        if (jobs.size() > REMEMBERED_JOBS_MAX) {
+            jobs.removeLast();
+        }
+        return job.describe();
+    }
+
+    private synchronized JobProgress enqueue(SnapshotJob.Kind kind, Work work) {
+        requireActive();
+        long bytesPerSecond = kind == SnapshotJob.Kind.PRUNE ? Long.MAX_VALUE : config.bytesPerSecond();
+        JobProgress job = new JobProgress(kind, bytesPerSecond, platform, this::requireActive);
+        unfinishedJobs++;
+        lastJob = CompletableFuture.runAsync(() -> run(job, work), jobThread);
+        return job;
+    }
+
+    private void run(JobProgress job, Work work) {
+        job.start();
+        try {
+            requireActive();
+            work.run(operations.orElseThrow(), job);
+            finished(job, Optional.empty());
+        } catch (IOException | RuntimeException | Error e) {
+            finished(job, Optional.of(toBrokerException(e)));
+        }
+    }
+
+    private synchronized void finished(JobProgress job, Optional<BrokerException> failure) {
+        unfinishedJobs--;
+        job.finish(failure);
+        SnapshotJob result = job.describe();
+        if (result.kind() == SnapshotJob.Kind.VERIFY || isStopping) {
+            return;
+        }
+        boolean isSnapshot = result.kind() == SnapshotJob.Kind.CREATE;
+        uploadedBytes += isSnapshot ? result.doneBytes() : 0;
+        if (failure.isEmpty()) {
+            problems.remove(result.kind());
+            return;
+        }
+        String problem = "the last %s failed: %s".formatted(isSnapshot ? "snapshot" : "cleanup of the object store", failure.get().getMessage());
+        if (!problem.equals(problems.put(result.kind(), problem))) {
+            LOG.log(Level.WARNING, "Snapshots: " + problem, failure.get().getCause());
+        }
+        isPublished = false;
+        nextCleanupNanos = Math.min(nextCleanupNanos, retryNanos(config.cleanupInterval()));
+        if (isSnapshot) {
+            failures++;
+            nextAttemptNanos = retryNanos(config.interval().orElse(RETRY_DELAY));
+        }
+    }
+
+    private long retryNanos(Duration interval) {
+        return platform.nanoClock().getAsLong() + Math.min(interval.toNanos(), RETRY_DELAY.toNanos());
+    }
+
+    private static BrokerException toBrokerException(Throwable failure) {
+        if (failure instanceof ObjectStoreException unavailable) {
+            return unavailable.toBrokerException();
+        }
+        return failure instanceof IOException
+                ? BrokerException.of(Reason.SNAPSHOT_FAILED, failure.getMessage() + "; check the node's disk, and try again")
+                : Failures.toBrokerException(failure, "the snapshot job failed");
+    }
+
+    private ObjectStore requireStore() {
+        if (isStopping) {
+            throw BrokerException.shuttingDown("try again after the restart");
+        }
+        return store.orElseThrow(() -> BrokerException.of(
+                Reason.STORE_NOT_CONFIGURED, "snapshots need an object store; start every node with --store-url (mq.store.url)"));
+    }
+
+    private void requireActive() {
+        var unused = requireStore();
+        if (!shards.catalog().leadership().isLeading()) {
+            throw SnapshotOperations.superseded();
+        }
+    }
+
+    /** Aborts all jobs. Waits only briefly for the running one, because the store may hang. */
+    public void stop() {
+        CompletableFuture<Void> last;
+        synchronized (this) {
+            isStopping = true;
+            jobThread.shutdown();
+            listThread.shutdown();
+            last = lastJob;
+        }
+        last.completeOnTimeout(null, STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+    }
+}

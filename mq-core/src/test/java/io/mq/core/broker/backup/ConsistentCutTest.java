@@ -1,0 +1,114 @@
+package io.mq.core.broker.backup;
+
+import io.mq.core.broker.shard.RaftJournalSource;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.CutCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.journal.JournalListener;
+import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.journal.SimulatedRaftLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the cut on one node with two shards. Time passes only when a test advances the clock. */
+class ConsistentCutTest {
+
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private final List<SimulatedRaftLog> logs = List.of(new SimulatedRaftLog(), new SimulatedRaftLog());
+    private final List<Shard> shards = List.of(open(0), open(1));
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicLong nanosPerReading = new AtomicLong();
+    private final Semaphore readings = new Semaphore(0);
+    private final ConsistentCut cut = new ConsistentCut(new Shards(shards, true), () -> {
+        readings.release();
+        return nanos.addAndGet(nanosPerReading.get());
+    });
+
+    private Shard open(int number) {
+        RaftJournalSource journals = new RaftJournalSource(
+                new RaftJournalConfig(32 << 10, 8 << 10, 1 << 20, 4),
+                JournalListener.NONE,
+                checkpoint -> replica -> {
+                    SimulatedRaftLog.Member member = logs.get(number).join(replica, checkpoint);
+                    member.lead();
+                    return member;
+                },
+                Thread::new);
+        ShardData data = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore(), journals).data();
+        data.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
+        return new Shard(number, data, Leadership.ALONE);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (Shard shard : shards) {
+            assertThat(shard.data().checkpointer().hasOpenSnapshots()).isFalse();
+            shard.data().close();
+        }
+    }
+
+    private CompletableFuture<Boolean> submitCut(int shard, long epoch) {
+        return shards.get(shard).journal().submit(new CutCommand(epoch, LONG));
+    }
+
+    private CompletableFuture<Boolean> commandAfterCutInFirstShard() throws InterruptedException {
+        var unused = submitCut(0, 1);
+        CompletableFuture<Boolean> later = shards.get(0).journal().submit(new BarrierCommand());
+        assertThat(readings.tryAcquire(20, 1, TimeUnit.MINUTES)).as("the shard waits").isTrue();
+        assertThat(later).isNotDone();
+        return later;
+    }
+
+    @Test
+    void nothingAfterTheCutIsAcknowledgedUntilEveryShardHasReachedIt() throws InterruptedException {
+        CompletableFuture<Boolean> later = commandAfterCutInFirstShard();
+        submitCut(1, 1).join();
+        assertThat(later).succeedsWithin(LONG);
+    }
+
+    @Test
+    void shardResumesIfAnotherNeverReachesTheCut() throws InterruptedException {
+        CompletableFuture<Boolean> later = commandAfterCutInFirstShard();
+        nanos.addAndGet(LONG.toNanos());
+        assertThat(later).succeedsWithin(LONG);
+    }
+
+    @Test
+    void slowCutIsDiscardedAndTheNextOneSucceeds() throws IOException {
+        nanosPerReading.set(LONG.toNanos());
+        assertThat(cut.take(1, LONG)).isEmpty();
+
+        nanosPerReading.set(0);
+        assertThat(cut.take(2, LONG).orElseThrow()).hasSize(2).allSatisfy(checkpoint -> checkpoint.files().close());
+    }
+
+    @Test
+    void cutThatOneShardLosesIsDiscarded() throws IOException {
+        nanosPerReading.set(LONG.toNanos() / 50);
+        logs.get(1).leaveInDoubt(false);
+        assertThat(cut.take(1, LONG)).isEmpty();
+    }
+
+    @Test
+    void cutOfAFormerLeaderIsDiscarded() throws IOException {
+        CompletableFuture.allOf(submitCut(0, 2), submitCut(1, 2)).join();
+        assertThat(cut.take(1, LONG)).isEmpty();
+    }
+}
