@@ -21,6 +21,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.memory.MemoryBudget;
+import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.overview.Sampler;
 import io.mq.core.queue.Queues;
 import io.mq.core.search.Searches;
@@ -53,6 +54,7 @@ public final class Broker implements Closeable {
 
     private final DataDirectory directory;
 
+    private final Optional<ObjectStore> objectStore;
     private final Shards shards;
     private final BrokerThreads threads;
     private final MemoryBudget memory;
@@ -78,6 +80,7 @@ public final class Broker implements Closeable {
 
     Broker(
             DataDirectory directory,
+            Optional<ObjectStore> objectStore,
             Shards shards,
             BrokerThreads threads,
             MemoryBudget memory,
@@ -98,6 +101,7 @@ public final class Broker implements Closeable {
             ClusterOperations cluster,
             Optional<NodeMembership> membership) {
         this.directory = directory;
+        this.objectStore = objectStore;
         this.shards = shards;
         this.threads = threads;
         this.memory = memory;
@@ -299,6 +303,9 @@ public final class Broker implements Closeable {
         }
         for (Shard shard : shards.all()) {
             close(shard.data());
+        }
+        if (objectStore.isPresent()) {
+            objectStore.get().close();
         }
         threads.stop();
         directory.close();

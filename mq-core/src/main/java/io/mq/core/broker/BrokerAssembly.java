@@ -55,6 +55,7 @@ import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
+import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
@@ -74,6 +75,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Creates the components of a broker in dependency order and wires them together. */
 final class BrokerAssembly {
@@ -97,6 +99,11 @@ final class BrokerAssembly {
     /** Tracks the memory that metadata uses. Null until all shards have been recovered. */
     private MetadataMemory metadata;
 
+    private final Optional<ObjectStore> objectStore;
+
+    /** Whether the state refers to no object yet. False until all shards have been recovered. */
+    private volatile BooleanSupplier isStoreUnused = () -> false;
+
     private BrokerAssembly(
             BrokerConfig config,
             BrokerPlatform platform,
@@ -106,6 +113,7 @@ final class BrokerAssembly {
         this.config = config;
         this.platform = platform;
         this.directory = directory;
+        this.objectStore = config.store().open(platform.disk(), () -> isStoreUnused.getAsBoolean());
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
         // The tail cache (the cache of the newest batches) fills up quickly and then stays at its size limit. So charge
@@ -131,6 +139,7 @@ final class BrokerAssembly {
         } catch (IOException | RuntimeException e) {
             assembly.threads.stop();
             assembly.stores.forEach(BrokerAssembly::closeQuietly);
+            assembly.objectStore.ifPresent(BrokerAssembly::closeQuietly);
             closeQuietly(directory);
             throw asStartupException(e, config);
         }
@@ -173,6 +182,7 @@ final class BrokerAssembly {
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, membership.isPresent());
+        isStoreUnused = () -> shards.catalog().state().store().lastSnapshot().isEmpty();
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
         GroupStarter starter = new GroupStarter(shards, delivery, sequencer);
@@ -383,6 +393,7 @@ final class BrokerAssembly {
         membership.ifPresent(nodeMembership -> nodeMembership.serving(status, gauges::report));
         return new Broker(
                 directory,
+                objectStore,
                 shards,
                 threads,
                 memory,

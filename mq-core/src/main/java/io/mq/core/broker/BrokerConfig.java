@@ -16,6 +16,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.memory.MemoryLimits;
+import io.mq.core.objectstore.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -32,6 +33,7 @@ public record BrokerConfig(
         int deliveryThreads,
         MemoryLimits memory,
         Duration upgradeDelay,
+        StoreConfig store,
         MasterSecrets masterKeys) {
 
     /**
@@ -81,6 +83,11 @@ public record BrokerConfig(
 
     /** Creates the configuration for a given maximum heap size. */
     public static BrokerConfig from(Configuration configuration, long heapBytes) {
+        return from(configuration, heapBytes, StoreConfig.from(configuration));
+    }
+
+    /** Creates the configuration with the given object store instead of the configured one. */
+    public static BrokerConfig from(Configuration configuration, long heapBytes, StoreConfig store) {
         MemoryLimits memory = MemoryLimits.from(configuration, heapBytes);
         return new BrokerConfig(
                 configuration.get(NodeSettings.DATA_DIR).toAbsolutePath().normalize(),
@@ -98,6 +105,7 @@ public record BrokerConfig(
                 configuration.get(DeliverySettings.DELIVERY_THREADS),
                 memory,
                 configuration.get(NodeSettings.UPGRADE_DELAY),
+                store,
                 MasterSecrets.from(configuration, NioDisk.readOnly()));
     }
 }

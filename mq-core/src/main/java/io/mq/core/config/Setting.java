@@ -31,6 +31,11 @@ public record Setting<T>(
         return type.equals("path");
     }
 
+    /** Removes secrets from a value, so that an error can quote it. */
+    String redact(String text) {
+        return type.equals("key") ? "(hidden)" : text.replaceFirst("://.*@", "://(hidden)@");
+    }
+
     T parse(String text) {
         return parser.apply(text.strip());
     }

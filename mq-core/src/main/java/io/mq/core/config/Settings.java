@@ -14,6 +14,7 @@ public final class Settings {
             ClusterSettings.GROUP,
             StorageSettings.GROUP,
             EncryptionSettings.GROUP,
+            StoreSettings.GROUP,
             RetentionSettings.GROUP,
             SnapshotSettings.GROUP,
             DeliverySettings.GROUP,

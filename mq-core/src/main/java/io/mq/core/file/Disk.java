@@ -27,6 +27,20 @@ public interface Disk {
     /** Opens an existing file for reading and writing. Throws {@link NoSuchFileException} if the file is missing. */
     DiskFile open(Path file) throws IOException;
 
+    /** Like {@link #open}, but needs no write permission. */
+    default DiskFile openReadOnly(Path file) throws IOException {
+        return open(file);
+    }
+
+    /** Returns the attributes of a path, or empty if it does not exist. Fails if the path is inaccessible. */
+    Optional<FileStatus> status(Path path) throws IOException;
+
+    /** Resolves the symbolic links in the existing part of an absolute path. */
+    Path realPath(Path path) throws IOException;
+
+    /** Creates {@code target} as a hard link to {@code source}. Fails if the target already exists. */
+    void link(Path source, Path target) throws IOException;
+
     /** Creates and opens an empty file. Fails if the file already exists. */
     DiskFile create(Path file) throws IOException;
 

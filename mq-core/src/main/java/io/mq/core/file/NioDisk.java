@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +43,35 @@ public final class NioDisk implements Disk {
     @Override
     public DiskFile open(Path file) throws IOException {
         return new NioFile(file, FileChannel.open(file, access));
+    }
+
+    @Override
+    public DiskFile openReadOnly(Path file) throws IOException {
+        return readOnly().open(file);
+    }
+
+    @Override
+    public Optional<FileStatus> status(Path path) throws IOException {
+        try {
+            BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+            return Optional.of(new FileStatus(found.isDirectory(), found.size(), found.lastModifiedTime().toInstant()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Path realPath(Path path) throws IOException {
+        try {
+            return path.toRealPath();
+        } catch (NoSuchFileException e) {
+            return realPath(path.getParent()).resolve(path.getFileName());
+        }
+    }
+
+    @Override
+    public void link(Path source, Path target) throws IOException {
+        Files.createLink(target, source);
     }
 
     @Override

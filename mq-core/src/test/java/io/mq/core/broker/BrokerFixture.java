@@ -18,6 +18,8 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoreConfig;
 import io.mq.core.state.StateImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,7 @@ public final class BrokerFixture implements AutoCloseable {
     private BrokerListener listener = BrokerListener.NONE;
     private Leadership leadership = Leadership.ALONE;
     private InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+    private StoreConfig objectStore = StoreConfig.NONE;
     private Broker broker;
 
     public BrokerFixture(Path root) {
@@ -87,9 +90,16 @@ public final class BrokerFixture implements AutoCloseable {
         return this;
     }
 
+    /** Sets the object store that the broker uses from its next start. */
+    public BrokerFixture withObjectStore(ObjectStore newStore) {
+        objectStore = StoreConfig.of(newStore);
+        return this;
+    }
+
     public BrokerConfig config() {
+        Configuration configuration = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         return BrokerConfig.from(
-                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))), HEAP_BYTES);
+                configuration, HEAP_BYTES, objectStore.isConfigured() ? objectStore : StoreConfig.from(configuration));
     }
 
     public Broker start() {

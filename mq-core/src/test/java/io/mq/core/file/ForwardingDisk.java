@@ -27,6 +27,21 @@ public class ForwardingDisk implements Disk {
     }
 
     @Override
+    public Optional<FileStatus> status(Path path) throws IOException {
+        return disk.status(path);
+    }
+
+    @Override
+    public Path realPath(Path path) throws IOException {
+        return disk.realPath(path);
+    }
+
+    @Override
+    public void link(Path source, Path target) throws IOException {
+        disk.link(source, target);
+    }
+
+    @Override
     public DiskFile create(Path file) throws IOException {
         return opened(file, disk.create(file));
     }

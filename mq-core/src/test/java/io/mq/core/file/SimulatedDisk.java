@@ -4,9 +4,11 @@ import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -224,6 +226,31 @@ public final class SimulatedDisk implements Disk {
         pendingNames.computeIfAbsent(directory, d -> new ArrayList<>()).add(change);
     }
 
+    /** Files on this disk never age. */
+    @Override
+    public synchronized Optional<FileStatus> status(Path path) {
+        return directories.contains(path)
+                ? Optional.of(new FileStatus(true, 0, Instant.MAX))
+                : Optional.ofNullable(names.get(path)).map(inode -> new FileStatus(false, inode.content.length, Instant.MAX));
+    }
+
+    @Override
+    public Path realPath(Path path) {
+        return path;
+    }
+
+    @Override
+    public synchronized void link(Path source, Path target) throws IOException {
+        if (!names.containsKey(source)) {
+            throw new NoSuchFileException(source.toString());
+        }
+        if (exists(target)) {
+            throw new FileAlreadyExistsException(target.toString());
+        }
+        hook.before(Operation.CREATE, target);
+        change(new NameChange(target, names.get(source)));
+    }
+
     @Override
     public synchronized boolean exists(Path path) {
         return names.containsKey(path) || directories.contains(path);
@@ -275,6 +302,9 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized void delete(Path path) throws IOException {
+        if (directories.contains(path) && !list(path).isEmpty()) {
+            throw new DirectoryNotEmptyException(path.toString());
+        }
         if (directories.remove(path) || !names.containsKey(path)) {
             return;
         }
