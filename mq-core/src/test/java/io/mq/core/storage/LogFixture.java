@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -56,7 +57,7 @@ public final class LogFixture {
             throws IOException {
         // Use a small write buffer, because allocating the production size would take longer than the rest of a test.
         LogStorage storage =
-                new LogStorage(new OpenFiles(seen, 16), ByteBuffer.allocate(700), new TailCache(tailBytesMax));
+                new LogStorage(new OpenFiles(seen, 16), ByteBuffer.allocate(700), new TailCache(tailBytesMax), new AtomicReference<>());
         return new LogFixture(disk, storage, SegmentLog.open(storage, DIRECTORY, segmentBytes, state));
     }
 
@@ -66,6 +67,10 @@ public final class LogFixture {
 
     public SegmentLog log() {
         return log;
+    }
+
+    public void readTieredThrough(SegmentCache cache) {
+        storage.cache().set(cache);
     }
 
     public OpenFiles files() {
