@@ -22,6 +22,7 @@ tags:
   - name: overview
   - name: node
   - name: cluster
+  - name: snapshots
   - name: access
   - name: metrics
 paths:
@@ -1168,6 +1169,116 @@ paths:
         '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/snapshots:
+    get:
+      operationId: listSnapshots
+      tags: [snapshots]
+      summary: "List the snapshots in the object store"
+      responses:
+        '200':
+          description: The snapshots
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotList' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    post:
+      operationId: createSnapshot
+      tags: [snapshots]
+      summary: "Start a snapshot of all data"
+      parameters:
+        - name: full
+          in: query
+          description: "Upload everything, instead of only what the last snapshot lacks"
+          schema: { type: boolean, default: false }
+      responses:
+        '202':
+          description: The job to poll
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotJob' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/snapshots/status:
+    get:
+      operationId: describeSnapshotStatus
+      tags: [snapshots]
+      summary: "Show the schedule, the last snapshot and recent jobs, without contacting the store"
+      responses:
+        '200':
+          description: The status
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotStatus' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/snapshots/verify:
+    post:
+      operationId: verifySnapshot
+      tags: [snapshots]
+      summary: "Start checking that a snapshot's objects exist and have the right size"
+      parameters:
+        - name: snapshot
+          in: query
+          description: "The id; defaults to this cluster's newest snapshot"
+          schema: { type: string }
+        - name: deep
+          in: query
+          description: "Also download the objects and verify their checksums"
+          schema: { type: boolean, default: false }
+      responses:
+        '202':
+          description: The job to poll
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotJob' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/snapshots/prune:
+    post:
+      operationId: pruneSnapshots
+      tags: [snapshots]
+      summary: "Start deleting this cluster's older snapshots"
+      parameters:
+        - name: keep
+          in: query
+          description: "The number of snapshots to keep; defaults to mq.snapshot.keep"
+          schema: { type: integer, format: int32, minimum: 1 }
+      responses:
+        '202':
+          description: The job to poll
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotJob' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/snapshots/jobs/{id}:
+    get:
+      operationId: describeSnapshotJob
+      tags: [snapshots]
+      summary: "Show the progress or result of a job; jobs are lost at a restart or leader change"
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: "Identifies the job"
+          schema: { type: string }
+      responses:
+        '200':
+          description: The job, even if it has failed
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SnapshotJob' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/access/me:
     get:
       operationId: describeCaller
@@ -1736,6 +1847,7 @@ components:
         nodeId: { type: string }
         version: { type: string }
         dataDirectory: { type: string }
+        historyId: { type: string, description: "Changes when the data is restored or recovered, after which offsets may repeat" }
         recovery: { $ref: '#/components/schemas/Recovery' }
         checkpointAgeSeconds: { type: number, format: double }
         replayableJournalBytes: { type: integer, format: int64 }
@@ -1768,3 +1880,4 @@ components:
         version: { type: string }
         grpc: { type: string, description: "Host and port; absent while the node is starting" }
         grpcTls: { type: boolean }
+        historyId: { type: string, description: "Changes when the data is restored or recovered, after which offsets may repeat" }

@@ -241,6 +241,12 @@ class OpenApiIT {
         call(200, "GET", a + "/audit?limit=5");
         call(404, "DELETE", a + "/tokens/none");
         call(204, "DELETE", a + "/users/u");
+        call(200, "GET", "/api/v1/snapshots/status");
+        call(409, "GET", "/api/v1/snapshots");
+        call(409, "POST", "/api/v1/snapshots");
+        call(409, "POST", "/api/v1/snapshots/verify");
+        call(409, "POST", "/api/v1/snapshots/prune");
+        call(404, "GET", "/api/v1/snapshots/jobs/none");
         call(200, "GET", "/metrics");
         call(200, "GET", "/metrics/topic/t");
         call(409, "POST", t + "/shred");

@@ -15,6 +15,7 @@ import io.mq.web.resource.OverviewResource;
 import io.mq.web.resource.PublishResource;
 import io.mq.web.resource.QueueResource;
 import io.mq.web.resource.SearchResource;
+import io.mq.web.resource.SnapshotsResource;
 import io.mq.web.resource.TailResource;
 import io.mq.web.resource.TopicsResource;
 import jakarta.ws.rs.ApplicationPath;
@@ -46,6 +47,7 @@ public class ApiApplication extends Application {
                 NodeResource.class,
                 ClusterResource.class,
                 ClusterTable.class,
+                SnapshotsResource.class,
                 AccessResource.class,
                 AccessText.class,
                 ForwardedResource.class,

@@ -23,7 +23,10 @@ public record Resource(Kind kind, String name) {
                 Operation.ALTER,
                 Operation.DELETE),
         GROUP(Operation.CONSUME, Operation.DESCRIBE, Operation.DELETE, Operation.SEEK),
-        /** {@code ALTER} covers draining, removing and upgrading nodes. {@code ADMINISTER} covers access control. */
+        /**
+         * {@code ALTER} covers draining, removing and upgrading nodes. {@code ADMINISTER} covers access control and
+         * snapshots.
+         */
         CLUSTER(Operation.DESCRIBE, Operation.ALTER, Operation.ADMINISTER);
 
         @SuppressWarnings("ImmutableEnumChecker") // Never modified, and callers get a copy.

@@ -386,6 +386,7 @@ final class BrokerAssembly {
                 scrubber,
                 encryption,
                 membership);
+        status.addProblemSource(() -> snapshots.status().problem().stream().toList());
         ClusterOperations cluster = membership
                 .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));

@@ -35,6 +35,7 @@ import io.mq.core.message.Due;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.objectstore.History;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,6 +160,18 @@ public final class Session {
 
     public WatchSession watch() {
         return new WatchSession(this, broker);
+    }
+
+    public SnapshotSession snapshots() {
+        return new SnapshotSession(this, broker.snapshots());
+    }
+
+    /**
+     * Returns the history id, or empty if none has been assigned. Every user may read it, because a new id means that
+     * the data was restored, and that offsets may be assigned again.
+     */
+    public Optional<String> historyId() {
+        return broker.snapshots().status().history().map(History::toString);
     }
 
     /** Returns this node's authentication mode. */

@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 abstract class SessionFixture {
 
+    final Queue<Audit.Event> auditEvents = new ConcurrentLinkedQueue<>();
     volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     BrokerFixture fixture;
@@ -59,7 +62,7 @@ abstract class SessionFixture {
                 new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
                 chain -> !chain.isEmpty(),
                 ExternalUsers.NONE,
-                Audit.NONE,
+                auditEvents::add,
                 new SessionPlatform(() -> now, () -> now.toEpochMilli() * 1_000_000, new Random(1)));
         admin = user("admin", "admin");
     }

@@ -39,7 +39,7 @@ public class NodeResource {
     private NodeTls tls;
 
     /** @param grpc host and port; absent while the node is starting */
-    public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls) {}
+    public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls, String historyId) {}
 
     public record Health(boolean live, boolean ready, List<String> problems) {}
 
@@ -66,6 +66,7 @@ public class NodeResource {
             String nodeId,
             String version,
             String dataDirectory,
+            String historyId,
             Recovery recovery,
             double checkpointAgeSeconds,
             long replayableJournalBytes,
@@ -85,6 +86,7 @@ public class NodeResource {
                 status.nodeId(),
                 status.version(),
                 status.dataDirectory().toString(),
+                session.historyId().orElse(null),
                 new Recovery(recovery.commands(), recovery.bytes(), recovery.nanos() / 1e6),
                 status.checkpointAge().toMillis() / 1000.0,
                 status.replayableJournalBytes(),
@@ -107,7 +109,7 @@ public class NodeResource {
                         uri.getBaseUri().getHost())
                 .orElse(null);
         return new Endpoints(
-                status.nodeId(), status.version(), grpc, tls.forClients().isPresent());
+                status.nodeId(), status.version(), grpc, tls.forClients().isPresent(), session.historyId().orElse(null));
     }
 
     /**

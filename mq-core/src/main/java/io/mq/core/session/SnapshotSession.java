@@ -1,0 +1,70 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.backup.SnapshotRepository.Listing;
+import io.mq.core.broker.backup.SnapshotStatus;
+import io.mq.core.broker.backup.Snapshots;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * One caller's access to {@link Snapshots}. Every operation needs {@code administer} on the cluster, because a snapshot
+ * contains all messages and password hashes.
+ */
+public final class SnapshotSession {
+
+    private final Session session;
+    private final Snapshots snapshots;
+
+    SnapshotSession(Session session, Snapshots snapshots) {
+        this.session = session;
+        this.snapshots = snapshots;
+    }
+
+    public SnapshotJob create(boolean isFull) {
+        return start("create", isFull ? "full snapshot" : "snapshot", () -> snapshots.create(isFull));
+    }
+
+    public SnapshotJob verify(Optional<SnapshotId> id, boolean isDeep) {
+        String object = id.map(named -> "snapshot " + named).orElse("newest snapshot");
+        return start("verify", object, () -> snapshots.verify(id, isDeep));
+    }
+
+    public SnapshotJob prune(OptionalInt keep) {
+        String object = "snapshots, keeping " + keep.orElse(snapshots.status().config().keep());
+        return start("prune", object, () -> snapshots.prune(keep));
+    }
+
+    public SnapshotJob job(String id) {
+        requireAdministrator();
+        return snapshots.job(id);
+    }
+
+    public CompletableFuture<Listing> list() {
+        requireAdministrator();
+        return snapshots.list();
+    }
+
+    public SnapshotStatus status() {
+        requireAdministrator();
+        return snapshots.status();
+    }
+
+    /** The audit log records whether the job was accepted, not how it ended. */
+    private SnapshotJob start(String action, String object, Supplier<SnapshotJob> submit) {
+        requireAdministrator();
+        String user = session.authorizer().caller().name();
+        return session.trail()
+                .change(user, action, object, () -> CompletableFuture.completedFuture(submit.get()))
+                .join();
+    }
+
+    private void requireAdministrator() {
+        session.authorizer().require(Operation.ADMINISTER, Resource.Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+}

@@ -1,0 +1,36 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.error.Reason;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class SnapshotSessionTest extends SessionFixture {
+
+    @Test
+    void operatorMayNotUseSnapshots() {
+        SnapshotSession snapshots = user("olga", "operator").snapshots();
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> snapshots.create(false));
+        assertRefused(Reason.PERMISSION_DENIED, () -> snapshots.verify(Optional.empty(), false));
+        assertRefused(Reason.PERMISSION_DENIED, () -> snapshots.prune(OptionalInt.empty()));
+        assertRefused(Reason.PERMISSION_DENIED, () -> snapshots.job("any"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> snapshots.list().join());
+        assertRefused(Reason.PERMISSION_DENIED, snapshots::status);
+    }
+
+    @Test
+    void requestsForJobsAreAudited() {
+        SnapshotSession snapshots = admin.snapshots();
+
+        assertRefused(Reason.STORE_NOT_CONFIGURED, () -> snapshots.create(true));
+        assertRefused(Reason.STORE_NOT_CONFIGURED, () -> snapshots.verify(Optional.empty(), false));
+        assertRefused(Reason.STORE_NOT_CONFIGURED, () -> snapshots.prune(OptionalInt.of(2)));
+
+        assertThat(auditEvents)
+                .map(event -> String.join(" ", event.user(), event.action(), event.object()))
+                .containsExactly("admin create full snapshot", "admin verify newest snapshot", "admin prune snapshots, keeping 2");
+    }
+}

@@ -1,0 +1,100 @@
+package io.mq.web.resource;
+
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.session.Session;
+import io.mq.web.representation.SnapshotJson.Job;
+import io.mq.web.representation.SnapshotJson.SnapshotList;
+import io.mq.web.representation.SnapshotJson.Status;
+import io.mq.web.request.Field;
+import io.mq.web.request.OriginAttribute;
+import io.mq.web.request.Within;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.net.URI;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Lists, creates, verifies and prunes snapshots. The last three may take hours, so they return a job for the client to
+ * poll. The leader of the catalog shard serves all of these requests.
+ */
+@Path("snapshots")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class SnapshotsResource {
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @Context
+    private UriInfo uri;
+
+    @Context
+    private HttpServletRequest http;
+
+    @GET
+    public CompletionStage<SnapshotList> list() {
+        return responder.of(session.snapshots().list(), SnapshotList::of);
+    }
+
+    /** Unlike the list, the status is available when the store is unreachable or not configured. */
+    @GET
+    @Path("status")
+    public Status status() {
+        return Status.of(session.snapshots().status());
+    }
+
+    @POST
+    public Response create(@QueryParam("full") @DefaultValue("false") Boolean isFull) {
+        return accepted(session.snapshots().create(isFull));
+    }
+
+    @POST
+    @Path("verify")
+    public Response verify(
+            @QueryParam("snapshot") String id, @QueryParam("deep") @DefaultValue("false") Boolean isDeep) {
+        return accepted(session.snapshots().verify(Optional.ofNullable(id).map(SnapshotsResource::parse), isDeep));
+    }
+
+    @POST
+    @Path("prune")
+    public Response prune(@QueryParam("keep") @Within(min = 1) Integer keep) {
+        return accepted(session.snapshots().prune(keep == null ? OptionalInt.empty() : OptionalInt.of(keep)));
+    }
+
+    @GET
+    @Path("jobs/{id}")
+    public Job job(@PathParam("id") String id) {
+        return Job.of(session.snapshots().job(id));
+    }
+
+    private static SnapshotId parse(String id) {
+        return SnapshotId.parse(id)
+                .orElseThrow(() ->
+                        Field.invalid("snapshot", "must be an id such as 3fa85f64c2d1-7, found " + Field.quoted(id)));
+    }
+
+    private Response accepted(SnapshotJob job) {
+        String location = OriginAttribute.get(http).external(uri.getBaseUri().resolve("snapshots/jobs/" + job.id()));
+        return Response.accepted(Job.of(job))
+                .location(URI.create(location))
+                .build();
+    }
+}
