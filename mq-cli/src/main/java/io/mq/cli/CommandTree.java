@@ -12,6 +12,7 @@ import io.mq.cli.command.GroupCommand;
 import io.mq.cli.command.MessageCommand;
 import io.mq.cli.command.OptionValues;
 import io.mq.cli.command.PublishCommand;
+import io.mq.cli.command.SnapshotCommand;
 import io.mq.cli.command.StatusCommand;
 import io.mq.cli.command.TailCommand;
 import io.mq.cli.command.TopicCommand;
@@ -42,6 +43,7 @@ final class CommandTree {
             GroupCommand.class,
             DeadLettersCommand.class,
             BackupCommand.class,
+            SnapshotCommand.class,
             ClusterCommand.class,
             UserCommand.class,
             AccessCommand.class,
@@ -56,6 +58,7 @@ final class CommandTree {
             "server", "Start a node.",
             "secure", "Enable TLS and authentication for a data directory.",
             "inspect", "Check a data directory for corruption.",
+            "recover", "Make a working node from a damaged data directory or a cluster's last node.",
             "bench", "Run benchmarks, including comparisons with other brokers.",
             "chaos", "Inject faults into a node or cluster under load, and check for lost messages.",
             "test", "Run the fast tests, or the slow tests with --slow.",

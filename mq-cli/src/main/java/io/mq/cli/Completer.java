@@ -102,12 +102,16 @@ final class Completer {
     private List<String> values(ArgSpec argument, String prefix) {
         String label = argument.paramLabel();
         return switch (label) {
-            case "FILE" -> List.of(FILES);
+            case "FILE", "DIR" -> List.of(FILES);
             case "TOPIC" -> node().firstNames("topic", prefix);
             case "GROUP" -> node().firstNames("group", prefix);
             case "NODE" ->
                 node().get(Route.of("cluster")).objects("nodes").stream()
                         .map(node -> node.text("nodeId"))
+                        .toList();
+            case "SNAPSHOT" ->
+                node().get(Route.of("snapshots")).objects("snapshots").stream()
+                        .map(snapshot -> snapshot.text("id"))
                         .toList();
             case "CONTEXT" -> ContextStore.open(shell).names();
             case "POSITION" -> List.of("earliest", "latest");

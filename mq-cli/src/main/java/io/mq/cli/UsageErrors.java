@@ -81,6 +81,7 @@ final class UsageErrors {
             Map.entry("queues", "'mq group list' shows queue groups and their lag"),
             Map.entry("view", PEEK),
             Map.entry("backup", "'mq backup save TOPIC FILE' saves a topic"),
+            Map.entry("restore", "'mq snapshot restore' restores a whole node, and 'mq backup restore' one topic"),
             Map.entry("get", PEEK),
             Map.entry(
                     "rmm",

@@ -14,8 +14,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Back up and restore topics on a running node.",
-        footer = "The file is not encrypted. Restored messages have new offsets and timestamps.")
+        description = "Export one topic to a file, or import it.",
+        footer = "The file is not encrypted. Restored messages have new offsets and timestamps. To back up a whole"
+                + " node or cluster, with its offsets, queue state and users, use 'mq snapshot'.")
 public record BackupCommand(CliInvocation call) {
 
     @Command(

@@ -48,7 +48,22 @@ public final class RestClient {
 
     /** Fetches a resource, or returns empty if the node responds with 404. */
     public Optional<Json> find(Route route) {
-        Response response = execute("GET", route, null, JSON);
+        return found(execute("GET", route, null, JSON));
+    }
+
+    /** Like {@link #find}, but retries for a while if the node cannot reach a leader, as during an election. */
+    public Optional<Json> findAtLeader(Route route) {
+        for (int retries = 0; ; retries++) {
+            Response response = execute("GET", route, null, JSON);
+            boolean lacksLeader = response.status() == HttpStatus.SC_SERVICE_UNAVAILABLE
+                    || response.status() == HttpStatus.SC_GATEWAY_TIMEOUT;
+            if (!lacksLeader || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
+                return found(response);
+            }
+        }
+    }
+
+    private Optional<Json> found(Response response) {
         return response.status() == HttpStatus.SC_NOT_FOUND ? Optional.empty() : Optional.of(json(response));
     }
 

@@ -1,6 +1,7 @@
 package io.mq.cli.shell;
 
 import java.io.PrintStream;
+import java.util.function.Supplier;
 
 /** A one-line progress indicator on the terminal, which is erased on close. */
 public final class Progress implements AutoCloseable {
@@ -17,7 +18,7 @@ public final class Progress implements AutoCloseable {
     private long drawnNanos = System.nanoTime();
     private boolean isDrawn;
 
-    /** @param verb the word shown after the message count, such as "published" */
+    /** @param verb the word shown after the message count or size, such as "published" */
     public Progress(Shell shell, String verb) {
         this.terminal = shell.errors();
         this.isTerminal = shell.isErrorTerminal();
@@ -26,13 +27,22 @@ public final class Progress implements AutoCloseable {
 
     /** @param total the total amount of work in the same unit as {@code done}, or 0 if unknown */
     public void show(long messages, long done, long total) {
+        draw(() -> Units.count(messages, "message"), done, total);
+    }
+
+    /** @param total 0 if unknown */
+    public void showBytes(long done, long total) {
+        draw(() -> Units.size(done), done, total);
+    }
+
+    private void draw(Supplier<String> amount, long done, long total) {
         if (!isTerminal || System.nanoTime() - drawnNanos < REDRAW_NANOS) {
             return;
         }
         drawnNanos = System.nanoTime();
         isDrawn = true;
         terminal.print(CLEAR_LINE + (total > 0 ? bar(Math.min(1, (double) done / total)) : "")
-                + Units.count(messages, "message") + " " + verb);
+                + amount.get() + " " + verb);
     }
 
     private static String bar(double share) {

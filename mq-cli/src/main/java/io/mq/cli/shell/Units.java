@@ -28,7 +28,7 @@ public final class Units {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    static String size(long bytes) {
+    public static String size(long bytes) {
         int unit = Math.min((63 - Long.numberOfLeadingZeros(bytes | 1)) / 10, SIZES.size() - 1);
         return (unit == 0 ? Long.toString(bytes) : tenths(bytes / Math.pow(1024, unit))) + " " + SIZES.get(unit);
     }

@@ -39,6 +39,7 @@ class CommandLineIT {
                 .with("mq.tls.accept-plain", "true")
                 .with("mq.access.sign-in", "optional")
                 .with("mq.retention.interval", "500ms")
+                .with("mq.store.url", "file:" + Files.createDirectory(directory.resolve("store")))
                 .with("mq.encryption.master-key-file", keys.toString());
         administrator = SecuredDirectory.secure(options);
         node = ServerProcess.start(options);

@@ -32,6 +32,9 @@ final class Examples {
      */
     private static final Pattern FOR_CLUSTERS = Pattern.compile("mq cluster (drain|resume|transfer|remove) .*");
 
+    /** Matches the commands that the launcher script runs from the server's jar. The CLI only checks their syntax. */
+    private static final Pattern OFFLINE = Pattern.compile("mq snapshot .*--store-url .*");
+
     private final TestShell mq;
     private final String url;
     private final Map<String, String> ids = new HashMap<>();
@@ -62,6 +65,10 @@ final class Examples {
         TestShell.Result result = new TestShell.Result(0, new byte[0], "");
         for (String stage : line.split(" \\| ")) {
             result = stage(stage, result.ok().getBytes(UTF_8));
+        }
+        if (OFFLINE.matcher(line).matches()) {
+            assertThat(result.failed(2)).contains("must be the first arguments");
+            return;
         }
         if (FOR_CLUSTERS.matcher(line).matches()) {
             assertThat(result.failed(1)).contains("belongs to no cluster");
