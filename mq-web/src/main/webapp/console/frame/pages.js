@@ -10,6 +10,7 @@ const PAGES = [
   { name: 'groups', label: 'Groups', key: 'g', isOffered: () => me.may.group.length > 0 },
   { name: 'dead-letters', label: 'Dead letters', key: 'd', isOffered: () => me.may.group.length > 0 },
   { name: 'cluster', label: 'Cluster', key: 'c', isOffered: () => me.may.cluster.length > 0 },
+  { name: 'snapshots', label: 'Snapshots', key: 's', isOffered: () => me.may.cluster.includes('administer') },
   { name: 'access', label: 'Access', key: 'a', isOffered: () => true },
 ];
 

@@ -21,6 +21,7 @@ public final class ClusterConsoleChecks {
     public static void drainAndResume(String url, String nodeId) throws IOException {
         Api api = new Api(url, Login.NONE);
         try (Browser browser = new Browser(url)) {
+            browser.open("snapshots").sees("No object store is configured", "--store-url");
             browser.open("cluster").sees("Nodes 3 of 3", "Shards led 1 of 1");
             browser.sees("Memory of " + nodeId, "Share Holds Used Limit Refusals");
             browser.press("Drain " + nodeId)

@@ -57,6 +57,7 @@ class ConsoleIT {
     static void start() throws IOException {
         ServerOptions options = ServerOptions.in(directory)
                 .with("mq.limits.message-bytes-max", "8MiB")
+                .with("mq.store.url", "file:" + Files.createDirectory(directory.resolve("store")))
                 .with("mq.limits.header-bytes-max", "4MiB");
         admin = SecuredDirectory.secure(options);
         server = ServerProcess.start(options);
@@ -198,6 +199,25 @@ class ConsoleIT {
                 .sees("Discard 2 dead messages?")
                 .press("Discard 2")
                 .sees("No dead messages");
+    }
+
+    @Test
+    void snapshotsAreCreatedVerifiedAndPruned() throws IOException {
+        browser.open("snapshots").sees("Last snapshot Never", "No snapshots yet");
+        browser.press("Create snapshot").press("Create").sees("Create Succeeded");
+        String history = api.get("node").get("historyId").getAsString();
+        String first = history + "-1";
+        String second = history + "-2";
+        browser.press("Verify " + first).press("Verify").sees("Verify Succeeded " + first);
+        browser.press("Create snapshot").press("Create").sees("Create Succeeded " + second);
+
+        browser.press("Prune").fill("Snapshots to keep", "0").keys(ENTER).sees("Keep must be");
+        browser.fill("Snapshots to keep", "1").keys(ENTER).sees("Prune Succeeded 1 snapshot");
+        Browser.eventually(() -> assertThat(browser.controls()).contains("Verify " + second).doesNotContain("Verify " + first));
+
+        Files.move(directory.resolve("store").resolve(history), directory.resolve("lost-objects"));
+        browser.press("Verify " + second).press("Verify").sees("Verify Failed", "cannot be restored");
+        browser.checkOnEachScreen("snapshots");
     }
 
     @Test
