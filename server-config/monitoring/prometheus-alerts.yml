@@ -92,6 +92,38 @@ groups:
           summary: Somebody keeps failing to sign in at {{ $labels.instance }}
           description: "'mq access audit' names the user and the address."
 
+  - name: mq-snapshots
+    rules:
+      - alert: MqSnapshotTooOld
+        expr: >-
+          time() - max by (job) (mq_snapshot_last_success_timestamp_seconds > 0)
+          > 2 * max by (job) (mq_snapshot_interval_seconds > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The last snapshot of {{ $labels.job }} is {{ $value | humanizeDuration }} old
+          description: "'mq snapshot status' shows whether snapshots fail or are slow."
+
+      # The last condition excludes a new, empty node, which takes no scheduled snapshots.
+      - alert: MqSnapshotMissing
+        expr: >-
+          max by (job) (mq_snapshot_last_success_timestamp_seconds) == 0
+          and on (job) mq_snapshot_interval_seconds > 0
+          and on (job) mq_topic_partitions
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a snapshot schedule, but no snapshot has succeeded"
+          description: "'mq snapshot status' shows whether snapshots fail or the first one is still running."
+
+      - alert: MqSnapshotsFailing
+        expr: sum by (job) (increase(mq_snapshot_failures_total[15m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Snapshots of {{ $labels.job }} keep failing
+          description: "'mq snapshot status' shows the cause."
+
   - name: mq-groups
     rules:
       - alert: MqGroupFallingBehind
@@ -135,6 +167,14 @@ groups:
         annotations:
           summary: No node leads shard {{ $labels.shard }} of {{ $labels.job }}
           description: A majority of its nodes has to run and reach each other.
+
+      - alert: MqReplicaChecksumMismatch
+        expr: mq_shard_checksum_mismatch_index > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The replica of shard {{ $labels.shard }} at {{ $labels.instance }} differs from another replica
+          description: Start any stopped nodes, so that a majority can decide. GET /health at that node gives the next step.
 
       - alert: MqNodesApart
         expr: mq_cluster_nodes < on (job) group_left count by (job) (mq_cluster_nodes)

@@ -19,6 +19,7 @@ import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class StatusCollector implements MultiCollector {
         addMemory(all);
         addTopics(all);
         addGroups(all);
+        all.addAll(BackupMetricSnapshots.of(broker.snapshots().status(), Instant.now()));
         broker.status().cluster().ifPresent(cluster -> ClusterMetricSnapshots.add(cluster, all));
         return new MetricSnapshots(all);
     }
@@ -203,7 +205,7 @@ final class StatusCollector implements MultiCollector {
         return lag;
     }
 
-    private static CounterSnapshot counter(String name, String help, long value) {
+    static CounterSnapshot counter(String name, String help, long value) {
         return CounterSnapshot.builder()
                 .name(name)
                 .help(help)

@@ -56,9 +56,10 @@ class BrokerMetricsTest {
     private Broker broker;
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path store) {
         Map<String, String> settings = Map.of(
                 "mq.data-dir", directory.resolve("data").toString(),
+                "mq.store.url", "file:" + store,
                 "mq.journal.file-bytes", "2MiB",
                 "mq.limits.message-bytes-max", "512KiB",
                 "mq.storage.free-bytes-min", "0",
@@ -172,6 +173,23 @@ class BrokerMetricsTest {
                                         broker.status().nodeId(),
                                         broker.status().version()),
                         1.0);
+    }
+
+    @Test
+    void snapshotMetricsReportTheLastSuccess() {
+        createTopic("orders", 1);
+        publish("orders", "a");
+        assertThat(scrape())
+                .containsEntry("mq_snapshot_last_success_timestamp_seconds", 0.0)
+                .containsEntry("mq_snapshot_age_seconds", Double.NaN);
+
+        broker.snapshots().create(false);
+
+        await().atMost(Duration.ofMinutes(2)).until(() -> scrape().get("mq_snapshot_uploaded_bytes_total") > 0);
+        Map<String, Double> series = scrape();
+        assertThat(series).containsEntry("mq_snapshot_running", 0.0).containsEntry("mq_snapshot_failures_total", 0.0);
+        assertThat(series.get("mq_snapshot_last_success_timestamp_seconds")).isPositive();
+        assertThat(series.get("mq_snapshot_age_seconds")).isFinite();
     }
 
     @Test
