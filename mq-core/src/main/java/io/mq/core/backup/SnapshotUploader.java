@@ -46,12 +46,8 @@ public final class SnapshotUploader {
 
     private final AtomicLong addedBytes = new AtomicLong();
 
-    /**
-     * The content of one shard.
-     *
-     * @param segments the pieces of {@code files} to upload, which excludes local copies of tiered segments
-     */
-    public record Source(OutgoingSnapshot files, List<SnapshotPiece> segments, List<StoredObject> tiered) {}
+    /** The content of one shard. */
+    public record Source(OutgoingSnapshot files, List<StoredObject> tiered) {}
 
     /** @param isFull whether to upload everything, which replaces objects that were damaged in the store */
     public SnapshotUploader(ObjectStore store, StoreEpoch epoch, boolean isFull, Progress progress) throws IOException {
@@ -83,12 +79,12 @@ public final class SnapshotUploader {
     public Manifest upload(List<Source> sources, Instant time, String version, int topics) throws IOException {
         for (Source source : sources) {
             progress.expect(source.files().image().bytes());
-            source.segments().forEach(piece -> progress.expect(piece.bytes() - reusable(piece).map(Manifest.Segment::bytes).orElse(0L)));
+            source.files().untieredSegments().forEach(piece -> progress.expect(piece.bytes() - reusable(piece).map(Manifest.Segment::bytes).orElse(0L)));
         }
         List<Manifest.ShardFiles> shards = new ArrayList<>();
         for (Source source : sources) {
             Map<String, Manifest.Segment> segments = new ConcurrentSkipListMap<>();
-            Transfers.forEach(source.segments(), piece -> segments.put(piece.name(), uploadSegment(source.files(), piece)));
+            Transfers.forEach(source.files().untieredSegments(), piece -> segments.put(piece.name(), uploadSegment(source.files(), piece)));
             try (DiskFile file = source.files().open(source.files().image())) {
                 StoredObject image = putUnverified("images/" + shards.size(), file, file.size());
                 shards.add(new Manifest.ShardFiles(image, List.copyOf(segments.values()), source.tiered()));

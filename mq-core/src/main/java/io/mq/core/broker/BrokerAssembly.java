@@ -340,7 +340,7 @@ final class BrokerAssembly {
                 configurer,
                 queues);
 
-        Snapshots snapshots = new Snapshots(config.snapshots(), Optional.empty(), shards, platform, Version.current());
+        Snapshots snapshots = new Snapshots(config.snapshots(), objectStore, shards, platform, Version.current());
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
         if (membership.isPresent()) {
             membership.get().opened(shards.all().stream().map(Shard::data).toList());

@@ -49,6 +49,11 @@ public record BrokerConfig(
     private static final int ENTRIES_IN_FLIGHT_MAX = 4;
 
     public BrokerConfig {
+        if (snapshots.interval().isPresent() && !store.isConfigured()) {
+            throw new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "mq.snapshot.interval is set, but snapshots need an object store: set mq.store.url too");
+        }
         long missing = (long) limits.messageBytesMax()
                 + Limits.OVERHEAD_BYTES
                 - data.journal().commandBytesMax();

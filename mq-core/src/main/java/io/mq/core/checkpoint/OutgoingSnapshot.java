@@ -1,5 +1,7 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.file.NumberedFile;
+import io.mq.core.message.Place;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ public final class OutgoingSnapshot implements Closeable {
     private final Path image;
     private final List<SnapshotPiece> pieces = new ArrayList<>();
     private final Map<SnapshotPiece, Path> files = new HashMap<>();
+    private final List<SnapshotPiece> untiered = new ArrayList<>();
     private final Runnable onClose;
 
     /** Guarded by {@code this}. */
@@ -86,6 +89,9 @@ public final class OutgoingSnapshot implements Closeable {
             LogState log = state.rows(Logs.LOGS).get(partition);
             for (SegmentFile segment : SegmentFile.of(disk, directory.partition(topic, partition), log)) {
                 add(relative(directory.topics(), segment.file()), segment.file(), segment.bytes());
+                if (!state.rows(Logs.TIERED).containsKey(new Place(partition, NumberedFile.numberOf(segment.file())))) {
+                    untiered.add(pieces.get(pieces.size() - 1));
+                }
             }
         }
     }
@@ -121,8 +127,9 @@ public final class OutgoingSnapshot implements Closeable {
         return pieces.get(0);
     }
 
-    public List<SnapshotPiece> segments() {
-        return List.copyOf(pieces.subList(1, pieces.size()));
+    /** Returns the segments, except for local copies of those in tiered storage. */
+    public List<SnapshotPiece> untieredSegments() {
+        return List.copyOf(untiered);
     }
 
     /** Opens a piece's file, which may have grown beyond the piece's size. */

@@ -357,7 +357,7 @@ class CheckpointerTest {
             publish(1500);
             fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
             fixture.data().checkpoint();
-            backup.open(backup.segments().get(0)).close();
+            backup.open(backup.untieredSegments().get(0)).close();
             create("other");
             assertThat(disk.files()).filteredOn(file -> file.toString().endsWith(".journal")).hasSizeLessThan(3);
 

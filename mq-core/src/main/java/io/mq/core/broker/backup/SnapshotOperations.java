@@ -1,5 +1,7 @@
 package io.mq.core.broker.backup;
 
+import io.mq.core.broker.tier.TierObjects;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
 import io.mq.core.backup.SnapshotId;
@@ -102,7 +104,7 @@ final class SnapshotOperations {
     }
 
     private static SnapshotUploader.Source source(PinnedCheckpoint checkpoint) {
-        return new SnapshotUploader.Source(checkpoint.files(), checkpoint.files().segments(), List.of());
+        return new SnapshotUploader.Source(checkpoint.files(), TierObjects.of(checkpoint.state()));
     }
 
     private Manifest upload(SnapshotUploader uploader, List<SnapshotUploader.Source> sources, Instant time) throws IOException {
@@ -183,9 +185,9 @@ final class SnapshotOperations {
     }
 
     private Set<String> deadTiered() throws IOException {
-        Set<String> names = history().list(store, "tier/").keySet();
+        Set<String> names = history().list(store, TieredSegment.PREFIX).keySet();
         shards.caughtUp().join();
-        names.clear();
+        names.removeIf(name -> !TierObjects.isDead(shards, name));
         return names;
     }
 

@@ -1,0 +1,272 @@
+package io.mq.core.broker.backup;
+
+import static org.awaitility.Awaitility.await;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.backup.SnapshotRepository;
+import io.mq.core.backup.SnapshotSummary;
+import io.mq.core.backup.SnapshotVerifier;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.objectstore.StoredObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Creates, verifies and prunes the snapshots of a running broker. */
+class SnapshotsTest {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final String PAYLOAD = "secret".repeat(1000);
+
+    private final MemoryObjectStore store = new MemoryObjectStore();
+    private final SnapshotRepository repository = new SnapshotRepository(store);
+    private BrokerFixture fixture;
+
+    @BeforeEach
+    void start(@TempDir Path root) {
+        fixture = new BrokerFixture(root).withObjectStore(store);
+        fixture.start();
+        fixture.create("t", 1);
+        publish(40);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        fixture.close();
+    }
+
+    private void publish(int count) {
+        IntStream.range(0, count).forEach(i -> fixture.publish("t", 0, PAYLOAD));
+    }
+
+    private Snapshots snapshots() {
+        return fixture.broker().snapshots();
+    }
+
+    private SnapshotJob finished(SnapshotJob job) {
+        return SnapshotJobs.finished(snapshots(), job);
+    }
+
+    private Manifest create() throws IOException {
+        SnapshotJob job = finished(snapshots().create(false));
+        assertThat(job.error()).isEmpty();
+        assertThat(job.doneBytes()).isEqualTo(job.totalBytes());
+        return repository.read(job.snapshot().orElseThrow());
+    }
+
+    private BrokerException failure(SnapshotJob job) {
+        return finished(job).error().orElseThrow();
+    }
+
+    private static List<Manifest.Segment> segments(Manifest manifest) {
+        return manifest.shards().get(0).segments();
+    }
+
+    private static String firstPart(Manifest manifest) {
+        return manifest.id().history().key(segments(manifest).get(0).parts().get(0).name());
+    }
+
+    private Path file(Manifest.Segment segment) {
+        return fixture.root().resolve("shards/0/topics").resolve(segment.path());
+    }
+
+    private void assertEqualsLocalFiles(Manifest manifest) throws IOException {
+        assertThat(segments(manifest)).isNotEmpty();
+        for (Manifest.Segment segment : segments(manifest)) {
+            ByteArrayOutputStream joined = new ByteArrayOutputStream();
+            segment.parts().forEach(part -> joined.writeBytes(store.objects.get(manifest.id().history().key(part.name()))));
+            assertThat(joined.toByteArray()).isEqualTo(Files.readAllBytes(file(segment)));
+        }
+    }
+
+    private void assertAllListedAreSound() throws IOException {
+        for (SnapshotSummary listed : repository.list().snapshots()) {
+            assertThat(SnapshotVerifier.verify(store, repository.read(listed.id()), true, Progress.NONE)).isEmpty();
+        }
+    }
+
+    @Test
+    void laterSnapshotUploadsOnlyNewBatches() throws IOException {
+        create();
+        fixture.restart();
+        publish(1);
+        Manifest second = create();
+        assertThat(second.summary().addedBytes()).isBetween((long) PAYLOAD.length(), PAYLOAD.length() + 1000L);
+        assertEqualsLocalFiles(second);
+        assertThat(snapshots().status().last()).contains(second.id());
+    }
+
+    @Test
+    void growingSegmentHasABoundedNumberOfParts() throws IOException {
+        fixture.create("small", 1);
+        for (int i = 0; i < 20; i++) {
+            fixture.publish("small", 0, "m");
+            Manifest manifest = create();
+            assertThat(segments(manifest).get(0).parts()).hasSize(i % 16 + 1);
+            assertEqualsLocalFiles(manifest);
+        }
+    }
+
+    @Test
+    void everyListedSnapshotIsSoundWhicheverStoreCallFails() throws IOException {
+        for (int calls = 0; calls < 30; calls++) {
+            publish(1);
+            AtomicInteger left = new AtomicInteger(calls);
+            store.hook = (method, key) -> {
+                if (left.decrementAndGet() < 0) {
+                    throw new ObjectStoreException("unreachable");
+                }
+            };
+            finished(snapshots().create(false));
+            finished(snapshots().prune(OptionalInt.of(1)));
+            store.setReachable(true);
+            assertAllListedAreSound();
+        }
+        Manifest last = create();
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).isNotEmpty();
+        assertThat(last.id().history().list(store, "")).containsOnlyKeys(last.objects().map(StoredObject::name).toList());
+        assertEqualsLocalFiles(last);
+        assertThat(snapshots().status().problem()).isEmpty();
+    }
+
+    private void failOn(String method, String keyPart) {
+        store.hook = (called, key) -> {
+            if (called.equals(method) && key.contains(keyPart)) {
+                throw new ObjectStoreException("unreachable");
+            }
+        };
+    }
+
+    @Test
+    void retryReusesTheObjectsOfAFailedAttemptEvenAfterAPrune() throws IOException {
+        create();
+        publish(20);
+        failOn("put", "/staged/");
+        assertThat(failure(snapshots().create(false)).reason()).isEqualTo(Reason.STORE_UNAVAILABLE);
+        assertThat(snapshots().status().problem()).contains("the last snapshot failed: unreachable");
+        finished(snapshots().prune(OptionalInt.of(1)));
+
+        failOn("put", "/backup/");
+        assertEqualsLocalFiles(create());
+    }
+
+    @Test
+    void committedSnapshotIsPublishedAfterARestart() throws IOException {
+        failOn("copy", "manifests/");
+        finished(snapshots().create(false));
+        fixture.close();
+        store.setReachable(true);
+        assertThat(repository.list().snapshots()).isEmpty();
+
+        fixture.start();
+        await().atMost(SOON).until(() -> repository.list().snapshots().size() == 1);
+        assertAllListedAreSound();
+    }
+
+    @Test
+    void missingObjectBlocksPruningUntilTheNextSnapshotReplacesIt() throws IOException {
+        create();
+        String lost = firstPart(create());
+        store.objects.remove(lost);
+        assertThat(finished(snapshots().verify(Optional.empty(), false)).problems()).singleElement().asString().contains(lost);
+        assertThat(failure(snapshots().prune(OptionalInt.of(1)))).hasMessageContaining("nothing was pruned");
+        assertEqualsLocalFiles(create());
+    }
+
+    @Test
+    void deepVerificationFindsAFlippedBitWhichAFullSnapshotReplaces() throws IOException {
+        store.objects.get(firstPart(create()))[500] ^= 1;
+        assertThat(failure(snapshots().verify(Optional.empty(), true)).reason()).isEqualTo(Reason.CORRUPT_DATA);
+        finished(snapshots().create(true));
+        assertThat(finished(snapshots().verify(Optional.empty(), true)).error()).isEmpty();
+    }
+
+    @Test
+    void damageToAnyByteOfAManifestIsDetectedAndDoesNotPreventSnapshots() throws IOException {
+        SnapshotId id = create().id();
+        byte[] sound = store.objects.get("manifests/" + id);
+        for (int at = 0; at < sound.length; at++) {
+            byte[] flipped = sound.clone();
+            flipped[at] ^= 2;
+            for (byte[] damaged : List.of(flipped, Arrays.copyOf(sound, at))) {
+                store.objects.put("manifests/" + id, damaged);
+                assertThatThrownBy(() -> repository.read(id)).isInstanceOf(CorruptObjectException.class);
+            }
+        }
+        assertEqualsLocalFiles(create());
+    }
+
+    @Test
+    void segmentThatIsDamagedOnTheNodeIsSavedWithAWarning() throws IOException {
+        Path segment = file(segments(create()).get(0));
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[500] ^= 1;
+        Files.write(segment, bytes);
+        assertThat(segments(create())).as("the sound copy is kept").noneMatch(Manifest.Segment::isDamaged);
+
+        SnapshotJob full = finished(snapshots().create(true));
+        assertThat(full.problems()).singleElement().asString().contains("damaged on this node");
+        assertEqualsLocalFiles(repository.read(full.snapshot().orElseThrow()));
+    }
+
+    @Test
+    void plaintextLeavesTheStoreOnceTheNodeHasEncryptedIt() throws IOException {
+        create();
+        fixture.set("mq.encryption.master-key", "00".repeat(32)).restart();
+        await().atMost(SOON).pollInterval(Duration.ofMillis(700)).untilAsserted(() -> {
+            create();
+            finished(snapshots().prune(OptionalInt.of(1)));
+            assertThat(store.objects.values()).noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(PAYLOAD));
+        });
+        assertEqualsLocalFiles(create());
+    }
+
+    @Test
+    void rolledBackDataDirectoryLeavesNewerSnapshotsAlone() throws IOException {
+        SnapshotId newer = new SnapshotId(create().id().history(), 2);
+        store.objects.put("manifests/" + newer, new byte[0]);
+        assertThat(failure(snapshots().create(false))).hasMessageContaining("mq recover");
+        assertThat(failure(snapshots().prune(OptionalInt.of(1)))).hasMessageContaining("mq recover");
+    }
+
+    @Test
+    void scheduleTakesAndPrunesSnapshots() throws IOException {
+        History history = create().id().history();
+        fixture.set("mq.snapshot.interval", "1h").set("mq.snapshot.keep", "1").restart();
+        fixture.passTime(Duration.ofHours(1));
+        await().atMost(SOON).untilAsserted(() -> assertThat(repository.ids(history)).containsExactly(new SnapshotId(history, 2)));
+    }
+
+    @Test
+    void hangingStoreDoesNotBlockPublishingAndWaitingJobsAreLimited() {
+        CompletableFuture<Void> reachable = new CompletableFuture<>();
+        store.hook = (method, key) -> reachable.join();
+        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(i -> snapshots().create(false))).hasMessageContaining("at most 8");
+        publish(1);
+        reachable.complete(null);
+    }
+}
