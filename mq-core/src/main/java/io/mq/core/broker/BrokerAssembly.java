@@ -305,7 +305,7 @@ final class BrokerAssembly {
                 keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
         Topics topics = new Topics(
-                shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), platform.clock());
+                shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), objectStore.isPresent(), platform.clock());
         StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
         Appender appender = new Appender(
                 shards,

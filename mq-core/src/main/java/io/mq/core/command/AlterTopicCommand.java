@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import java.nio.ByteBuffer;
@@ -14,6 +15,9 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
 
     @Override
     public CommandType type() {
+        if (change.localRetention().isPresent()) {
+            return CommandType.ALTER_TIERED_TOPIC;
+        }
         return change.lifetime().isSet() ? CommandType.ALTER_TOPIC_WITH_LIFETIME : CommandType.ALTER_TOPIC;
     }
 
@@ -37,6 +41,14 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
     }
 
     static AlterTopicCommand readWithLifetime(ByteBuffer source) {
-        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source));
+        return readWithLifetime(source, Lifetime.BYTES);
+    }
+
+    static AlterTopicCommand readTiered(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.TIERED_BYTES);
+    }
+
+    private static AlterTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
+        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source, lifetimeBytes));
     }
 }

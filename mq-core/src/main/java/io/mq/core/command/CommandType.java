@@ -69,6 +69,9 @@ public enum CommandType {
             70, FeatureLevels.RELEASE_0_4, BeginStoreEpochCommand.class, packed(BeginStoreEpochCommand::unpack)),
     COMMIT_SNAPSHOT(71, FeatureLevels.RELEASE_0_4, CommitSnapshotCommand.class, packed(CommitSnapshotCommand::unpack)),
     CUT(72, FeatureLevels.RELEASE_0_4, CutCommand.class, packed(CutCommand::unpack)),
+    CREATE_TIERED_TOPIC(75, FeatureLevels.RELEASE_0_4, CreateTopicCommand.class, CreateTopicCommand::readTiered),
+    ALTER_TIERED_TOPIC(76, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readTiered),
+    PUT_TIERED_TOPIC(77, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readTiered),
     RESUME_RETENTION(85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand())),
     ADD_TIERED_SEGMENT(
             80, FeatureLevels.RELEASE_0_4, AddTieredSegmentCommand.class, packed(AddTieredSegmentCommand::unpack));

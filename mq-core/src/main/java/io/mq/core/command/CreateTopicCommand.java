@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import java.nio.ByteBuffer;
@@ -25,6 +26,9 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
+        if (config.localRetention().isPresent()) {
+            return CommandType.CREATE_TIERED_TOPIC;
+        }
         if (config.lifetime().isSet()) {
             return CommandType.CREATE_TOPIC_WITH_LIFETIME;
         }
@@ -79,10 +83,18 @@ public record CreateTopicCommand(
     }
 
     static CreateTopicCommand readWithLifetime(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.BYTES);
+    }
+
+    static CreateTopicCommand readTiered(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.TIERED_BYTES);
+    }
+
+    private static CreateTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
         return new CreateTopicCommand(
                 Fields.text(source),
                 source.getInt(),
-                TopicFields.configWithLifetime(source),
+                TopicFields.configWithLifetime(source, lifetimeBytes),
                 source.getInt(),
                 Fields.time(source),
                 source.getInt());

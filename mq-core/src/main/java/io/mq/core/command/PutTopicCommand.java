@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.Placement;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -28,6 +29,9 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Comm
 
     @Override
     public CommandType type() {
+        if (topic.config().localRetention().isPresent()) {
+            return CommandType.PUT_TIERED_TOPIC;
+        }
         if (topic.config().lifetime().isSet()) {
             return CommandType.PUT_TOPIC_WITH_LIFETIME;
         }
@@ -64,7 +68,15 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Comm
     }
 
     static PutTopicCommand readWithLifetime(ByteBuffer source) {
-        return placed(topic(source, TopicFields::configWithLifetime), source);
+        return readWithLifetime(source, Lifetime.BYTES);
+    }
+
+    static PutTopicCommand readTiered(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.TIERED_BYTES);
+    }
+
+    private static PutTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
+        return placed(topic(source, fields -> TopicFields.configWithLifetime(fields, lifetimeBytes)), source);
     }
 
     private static Topic topic(ByteBuffer source, Function<ByteBuffer, TopicConfig> config) {

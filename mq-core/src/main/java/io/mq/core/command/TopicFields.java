@@ -11,7 +11,8 @@ import java.util.OptionalLong;
 /**
  * Encodes a topic's configuration in commands. The fields are the retention in milliseconds (8 bytes), the retention
  * size (8 bytes), the maximum message size (4 bytes) and {@code validate_compressed} (1 byte: 1 for no, 2 for yes). In
- * each field, 0 means unset. The {@code *_WITH_LIFETIME} command types append a {@link Lifetime}.
+ * each field, 0 means unset. The {@code *_WITH_LIFETIME} command types append a {@link Lifetime}, and the
+ * {@code *_TIERED_TOPIC} types append one that has a local retention.
  */
 final class TopicFields {
 
@@ -34,12 +35,12 @@ final class TopicFields {
     }
 
     static int sizeOf(TopicConfig config) {
-        return CONFIG_BYTES + (config.lifetime().isSet() ? Lifetime.BYTES : 0);
+        return CONFIG_BYTES + (config.lifetime().isSet() ? config.lifetime().sizeInBytes() : 0);
     }
 
-    static TopicConfig configWithLifetime(ByteBuffer source) {
+    static TopicConfig configWithLifetime(ByteBuffer source, int lifetimeBytes) {
         TopicConfig config = config(source);
-        byte[] lifetime = new byte[Lifetime.BYTES];
+        byte[] lifetime = new byte[lifetimeBytes];
         source.get(lifetime);
         return config.withLifetime(Lifetime.fromBytes(lifetime));
     }

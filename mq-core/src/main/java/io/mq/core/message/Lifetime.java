@@ -5,19 +5,36 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The topic settings for message expiry and for keeping unsettled messages.
+ * The topic settings for message expiry, for keeping unsettled messages and for tiered storage.
  *
  * @param ttl how long a message can be delivered, in whole milliseconds; zero means as long as it is stored
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled
+ * @param localRetention how long the nodes keep a segment that is also in the object store, in whole milliseconds;
+ *     empty if segments are not uploaded. In a change, {@link TopicConfig#FOREVER} removes the setting.
  */
-public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) {
+public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled, Optional<Duration> localRetention) {
     public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
 
     /** The serialized size: 8 bytes for the TTL in milliseconds, then 1 byte for the flag. An unset value is -1. */
     public static final int BYTES = 9;
 
+    /** The serialized size if the local retention is set. It follows the flag, in milliseconds. */
+    public static final int TIERED_BYTES = BYTES + 8;
+
     public Lifetime {
         ttl = ttl.map(span -> span.isZero() ? span : Expiry.requireTtl("config.ttl", span));
+        localRetention = localRetention.map(Lifetime::requireLocalRetention);
+    }
+
+    public Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) {
+        this(ttl, keepUnsettled, Optional.empty());
+    }
+
+    private static Duration requireLocalRetention(Duration span) {
+        if (span.isNegative() || span.compareTo(TopicConfig.FOREVER) > 0) {
+            throw Bounds.invalid("config.local_retention", "must be from 0 to 2^63-1 ms");
+        }
+        return Duration.ofMillis(span.toMillis());
     }
 
     public boolean isSet() {
@@ -25,20 +42,29 @@ public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled) 
     }
 
     Lifetime with(Lifetime change) {
-        return new Lifetime(change.ttl.or(() -> ttl), change.keepUnsettled.or(() -> keepUnsettled));
+        return new Lifetime(
+                change.ttl.or(() -> ttl),
+                change.keepUnsettled.or(() -> keepUnsettled),
+                change.localRetention.or(() -> localRetention).filter(span -> !span.equals(TopicConfig.FOREVER)));
+    }
+
+    public int sizeInBytes() {
+        return localRetention.isPresent() ? TIERED_BYTES : BYTES;
     }
 
     public byte[] toBytes() {
-        return ByteBuffer.allocate(BYTES)
+        ByteBuffer target = ByteBuffer.allocate(sizeInBytes())
                 .putLong(ttl.map(Duration::toMillis).orElse(-1L))
-                .put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue())
-                .array();
+                .put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue());
+        localRetention.ifPresent(span -> target.putLong(span.toMillis()));
+        return target.array();
     }
 
     public static Lifetime fromBytes(byte[] bytes) {
         ByteBuffer source = ByteBuffer.wrap(bytes);
         return new Lifetime(
                 Optional.of(source.getLong()).filter(millis -> millis >= 0).map(Duration::ofMillis),
-                Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1));
+                Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1),
+                source.hasRemaining() ? Optional.of(Duration.ofMillis(source.getLong())) : Optional.empty());
     }
 }

@@ -86,6 +86,16 @@ public record TopicConfig(
         return new TopicConfig(retention, retentionBytes, messageBytesMax, validateCompressed, other);
     }
 
+    /** Returns how long the nodes keep an uploaded segment, or empty if the topic's segments are not uploaded. */
+    public Optional<Duration> localRetention() {
+        return lifetime.localRetention();
+    }
+
+    /** Returns a copy with the given local retention. In a change, {@link #FOREVER} removes the setting. */
+    public TopicConfig withLocalRetention(Duration span) {
+        return withLifetime(new Lifetime(lifetime.ttl(), lifetime.keepUnsettled(), Optional.of(span)));
+    }
+
     private static void require(String field, boolean condition, String rule) {
         if (!condition) {
             throw BrokerException.of(

@@ -29,7 +29,7 @@ public final class Catalog implements StatePart {
     public static final StateTable<Integer, Topic> TOPICS = new TopicRows();
 
     /**
-     * The checkpoint table of each topic's TTL and keep-unsettled setting. These are not in the topic rows, so that
+     * The checkpoint table of each topic's {@link Lifetime} settings. These are not in the topic rows, so that
      * older versions of mq can still read those rows.
      */
     public static final StateTable<Integer, Lifetime> LIFETIMES =
@@ -201,10 +201,14 @@ public final class Catalog implements StatePart {
         for (StatePart part : parts) {
             part.addPartitions(topic, partitionsBefore);
         }
+        boolean hadLifetime =
+                find(topic.id()).filter(old -> old.config().lifetime().isSet()).isPresent();
         addToIndexes(topic);
         changes.put(topic.id(), topic);
         if (topic.config().lifetime().isSet()) {
             lifetimes.put(topic.id(), topic.config().lifetime());
+        } else if (hadLifetime) {
+            lifetimes.remove(topic.id());
         }
         listener.get().topicChanged(topic);
         return topic;

@@ -44,6 +44,7 @@ public final class Topics {
     private final FeatureLevelUpgrader levels;
     private final Limits limits;
     private final int segmentBytes;
+    private final boolean hasObjectStore;
     private final InstantSource clock;
 
     /**
@@ -59,6 +60,7 @@ public final class Topics {
             FeatureLevelUpgrader levels,
             Limits limits,
             int segmentBytes,
+            boolean hasObjectStore,
             InstantSource clock) {
         this.shards = shards;
         this.state = shards.state();
@@ -68,6 +70,7 @@ public final class Topics {
         this.levels = levels;
         this.limits = limits;
         this.segmentBytes = segmentBytes;
+        this.hasObjectStore = hasObjectStore;
         this.clock = clock;
     }
 
@@ -77,11 +80,14 @@ public final class Topics {
      * @param partitions the number of partitions; 0 means 1
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
-    public CompletableFuture<Created> create(String name, int partitions, TopicConfig config) {
+    public CompletableFuture<Created> create(String name, int partitions, TopicConfig requested) {
+        // Treat the request as a change of the defaults, so that a setting that it removes is stored as unset.
+        TopicConfig config = TopicConfig.DEFAULTS.with(requested);
         Names.requireValid("name", name, limits.nameCharsMax());
         int wanted = partitions == 0 ? 1 : partitions;
         requireNotNegative(wanted);
         requireWithinLimits(config);
+        requireStoreIfTiered(config);
         encryption.requireNotPending();
         if (state.topic(name).isEmpty()) {
             requireCapacityFor(1, wanted, wanted);
@@ -133,6 +139,7 @@ public final class Topics {
         Topic topic = state.requireTopic("name", name);
         requireNotNegative(partitions);
         requireWithinLimits(change);
+        requireStoreIfTiered(TopicConfig.DEFAULTS.with(change));
         if (partitions > topic.partitions()) {
             requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
@@ -207,6 +214,15 @@ public final class Topics {
                     "config.message_bytes_max = " + messageBytesMax,
                     limits.messageBytesMax(),
                     "mq.limits.message-bytes-max");
+        }
+    }
+
+    private void requireStoreIfTiered(TopicConfig config) {
+        if (config.localRetention().isPresent() && !hasObjectStore) {
+            throw BrokerException.of(
+                    Reason.STORE_NOT_CONFIGURED,
+                    "config.local_retention needs an object store; start every node with --store-url (mq.store.url)",
+                    Map.of("field", "config.local_retention"));
         }
     }
 
