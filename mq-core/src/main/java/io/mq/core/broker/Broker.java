@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.tier.TierStatus;
+import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.fetch.MessageFetcher;
@@ -71,6 +73,7 @@ public final class Broker implements Closeable {
     private final AccessEntries accessEntries;
     private final Shredder shredder;
     private final Snapshots snapshots;
+    private final Tiering tiering;
     private final Leadership leadership;
     private final ClusterOperations cluster;
     private final Optional<NodeMembership> membership;
@@ -97,6 +100,7 @@ public final class Broker implements Closeable {
             AccessEntries accessEntries,
             Shredder shredder,
             Snapshots snapshots,
+            Tiering tiering,
             Leadership leadership,
             ClusterOperations cluster,
             Optional<NodeMembership> membership) {
@@ -118,6 +122,7 @@ public final class Broker implements Closeable {
         this.accessEntries = accessEntries;
         this.shredder = shredder;
         this.snapshots = snapshots;
+        this.tiering = tiering;
         this.leadership = leadership;
         this.cluster = cluster;
         this.membership = membership;
@@ -208,6 +213,10 @@ public final class Broker implements Closeable {
         return snapshots;
     }
 
+    public TierStatus tierStatus() {
+        return tiering.status();
+    }
+
     public Shredder shredder() {
         return shredder;
     }
@@ -296,6 +305,7 @@ public final class Broker implements Closeable {
 
     private void closeInOrder() throws IOException {
         snapshots.stop();
+        tiering.close();
         drain();
         threads.stopMaintenance();
         for (Shard shard : shards.all()) {

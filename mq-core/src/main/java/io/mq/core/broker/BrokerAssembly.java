@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
@@ -99,6 +100,9 @@ final class BrokerAssembly {
     /** Tracks the memory that metadata uses. Null until all shards have been recovered. */
     private MetadataMemory metadata;
 
+    /** Null until all shards have been recovered. */
+    private Tiering tiering;
+
     private final Optional<ObjectStore> objectStore;
 
     /** Whether the state refers to no object yet. False until all shards have been recovered. */
@@ -138,6 +142,7 @@ final class BrokerAssembly {
             return assembly.assemble(stores);
         } catch (IOException | RuntimeException e) {
             assembly.threads.stop();
+            Optional.ofNullable(assembly.tiering).ifPresent(BrokerAssembly::closeQuietly);
             assembly.stores.forEach(BrokerAssembly::closeQuietly);
             assembly.objectStore.ifPresent(BrokerAssembly::closeQuietly);
             closeQuietly(directory);
@@ -182,7 +187,11 @@ final class BrokerAssembly {
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, membership.isPresent());
-        isStoreUnused = () -> shards.catalog().state().store().lastSnapshot().isEmpty();
+        isStoreUnused = () -> shards.catalog().state().store().lastSnapshot().isEmpty()
+                && shards.state().logs().stream().allMatch(log -> log.tier().count() == 0);
+        Tiering.Config tierConfig = new Tiering.Config(
+                directory.tierCache(), config.tierCacheBytes(), config.freeBytesMin(), keyring.masterKeyId().isPresent());
+        tiering = Tiering.open(tierConfig, shards, platform, objectStore);
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
         GroupStarter starter = new GroupStarter(shards, delivery, sequencer);
@@ -387,6 +396,8 @@ final class BrokerAssembly {
                 encryption,
                 membership);
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
+        tiering.start(threads.maintenance(), diskSpace, corruptionReports::found);
+        status.addProblemSource(tiering::problems);
         ClusterOperations cluster = membership
                 .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
@@ -419,6 +430,7 @@ final class BrokerAssembly {
                 new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, encryption, keyring),
                 snapshots,
+                tiering,
                 shards.catalog().leadership(),
                 cluster,
                 membership);

@@ -29,6 +29,14 @@ public final class StorageSettings {
             1024 * SettingGroup.GIB,
             "Minimum free disk space. Below it, publishing is rejected (DISK_FULL), while consuming continues.");
 
+    public static final Setting<Long> TIER_CACHE_BYTES = GROUP.bytes(
+            "mq.storage.tier-cache-bytes",
+            "2GiB",
+            0,
+            1024 * SettingGroup.GIB,
+            "Maximum disk space for segments downloaded from tiered storage. The cache shrinks when the disk runs low,"
+                    + " but has room for at least one segment.");
+
     public static final Setting<Integer> OPEN_FILES_MAX = GROUP.integer(
             "mq.storage.open-files-max", "4000", 16, 1_000_000, "Maximum number of open segment and index files.");
 

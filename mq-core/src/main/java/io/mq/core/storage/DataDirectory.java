@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * <tr><td>{@code shards/<shard>/checkpoint}, {@code incoming/}, {@code outgoing/}</td><td>as above, for shards other
  * than shard 0</td></tr>
  * <tr><td>{@code *.unfinished}</td><td>a {@link StartBlocker}</td></tr>
+ * <tr><td>{@code tier-cache/}</td><td>segments downloaded from the object store; deleted at each start</td></tr>
  * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
  * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
  * runs</td></tr>
@@ -224,6 +225,10 @@ public final class DataDirectory implements Closeable {
 
     public Path root() {
         return root;
+    }
+
+    public Path tierCache() {
+        return root.resolve("tier-cache");
     }
 
     /** Returns the directory that holds a cluster node's Raft logs. */

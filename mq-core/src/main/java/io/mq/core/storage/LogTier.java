@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import java.io.IOException;
 import io.mq.core.message.TieredSegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +64,10 @@ public final class LogTier {
         return Math.max(log.start(), last == null ? 0 : last.getValue().endOffset());
     }
 
+    public int count() {
+        return byBaseOffset.size();
+    }
+
     public long bytes() {
         return bytes.get();
     }
@@ -81,7 +86,7 @@ public final class LogTier {
 
     public void add(TieredSegment segment) {
         byBaseOffset.put(segment.baseOffset(), segment);
-        count(segment, segment.bytes());
+        addBytes(segment, segment.bytes());
     }
 
     /** Removes and returns the segments that end before the log start offset. */
@@ -91,12 +96,12 @@ public final class LogTier {
                 .toList();
         for (TieredSegment segment : expired) {
             byBaseOffset.remove(segment.baseOffset());
-            count(segment, -segment.bytes());
+            addBytes(segment, -segment.bytes());
         }
         return expired;
     }
 
-    private void count(TieredSegment segment, long change) {
+    private void addBytes(TieredSegment segment, long change) {
         bytes.addAndGet(change);
         plainBytes.addAndGet(segment.isEncrypted() ? 0 : change);
     }
@@ -117,6 +122,15 @@ public final class LogTier {
             }
         }
         return pending;
+    }
+
+    /** Returns whether a local segment is unencrypted. Returns false if it is unreadable, which its upload reports. */
+    public boolean isPlain(Pending pending) {
+        try {
+            return !log.segmentFor(pending.baseOffset).isEncrypted();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Returns the oldest tiered segment that has not been evicted. */

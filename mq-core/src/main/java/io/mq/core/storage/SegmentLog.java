@@ -584,7 +584,11 @@ public final class SegmentLog {
         }
     }
 
-    /** Returns the current segments, oldest first. */
+    LogSegment segmentFor(long offset) {
+        return segments.segmentFor(offset);
+    }
+
+    /** Returns the local segments, oldest first. */
     LogSegment[] segments() {
         return segments.all();
     }

@@ -1,5 +1,6 @@
 package io.mq.ejb.monitoring;
 
+import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
@@ -43,7 +44,9 @@ final class StatusCollector implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         List<MetricSnapshot> all = new ArrayList<>();
-        addNode(all);
+        TierStatus tier = broker.tierStatus();
+        addNode(all, tier);
+        addTier(all, tier);
         addMemory(all);
         addTopics(all);
         addGroups(all);
@@ -52,7 +55,7 @@ final class StatusCollector implements MultiCollector {
         return new MetricSnapshots(all);
     }
 
-    private void addNode(List<MetricSnapshot> all) {
+    private void addNode(List<MetricSnapshot> all, TierStatus tier) {
         BrokerStatus status = broker.status();
         all.add(InfoSnapshot.builder()
                 .name("mq_node")
@@ -90,13 +93,24 @@ final class StatusCollector implements MultiCollector {
         all.add(gauge(
                 "mq_encryption_plain_bytes",
                 "Bytes stored before encryption was enabled that are not encrypted yet.",
-                plainBytes.isPresent() ? (double) plainBytes.getAsLong() : Double.NaN));
+                plainBytes.isPresent() ? (double) (plainBytes.getAsLong() + tier.plainBytes()) : Double.NaN));
         all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
                 encryption.formerKeys()));
         all.add(counter("mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
         ForwardingCounters forwarded = status.counters().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
+    }
+
+    private static void addTier(List<MetricSnapshot> all, TierStatus tier) {
+        all.add(gauge("mq_tier_bytes", "Bytes of segments in tiered storage.", (double) tier.bytes()));
+        all.add(gauge("mq_tier_pending_bytes", "Bytes of complete segments that await their upload.", (double) tier.pendingBytes()));
+        all.add(gauge("mq_tier_cache_bytes", "Disk space used by downloaded segments.", (double) tier.cacheBytes()));
+        all.add(gauge("mq_tier_waiting_downloads", "Segments whose download has not started.", tier.waitingDownloads()));
+        all.add(gauge("mq_tier_missing_objects", "Tiered segments that the store's last listing lacked.", tier.missingObjects()));
+        all.add(gauge("mq_tier_failing", "1 while tiered storage has a health problem.", tier.isFailing() ? 1 : 0));
+        all.add(counter("mq_tier_uploaded_bytes", "Bytes of segments that this node has uploaded.", tier.uploadedBytes()));
+        all.add(counter("mq_tier_downloaded_bytes", "Bytes of segments that this node has downloaded.", tier.downloadedBytes()));
     }
 
     private void addMemory(List<MetricSnapshot> all) {

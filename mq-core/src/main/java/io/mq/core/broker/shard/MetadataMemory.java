@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the heap used by metadata: topics, groups, offsets, producers and access entries. The separate limits on the
+ * Limits the heap used by metadata: topics, groups, offsets, producers, access entries and tiered segments. The separate limits on the
  * number of topics, groups and so on are not enough, because these numbers multiply. For example, 1,000 groups that
  * read 1,000 partitions have a million offsets.
  *
@@ -39,6 +40,7 @@ public final class MetadataMemory {
     /** The heap usage per character of a filter, which is kept both as text and as a parsed expression. */
     private static final int FILTER_CHAR_BYTES = 20;
 
+    private static final int TIERED_SEGMENT_BYTES = 150;
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
@@ -81,6 +83,7 @@ public final class MetadataMemory {
                     + shard.access().policy().heapBytes()
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
+            bytes += shard.logs().all().stream().mapToLong(log -> log.tier().count()).sum() * TIERED_SEGMENT_BYTES;
         }
         bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
         storedBytes.addAndGet(bytes - before);
@@ -108,6 +111,9 @@ public final class MetadataMemory {
             // Reject new producer state before the metadata budget is completely full, because an operator cannot
             // delete producers to free memory.
             return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
+        }
+        if (command instanceof AddTieredSegmentCommand) {
+            return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
         }
         if (command instanceof PutAccessEntryCommand put) {
             long bytes = put.heapGrowth(shard.access().policy());

@@ -1,5 +1,6 @@
 package io.mq.core.broker.topic;
 
+import io.mq.core.message.Topic;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.encryption.Keyring;
@@ -50,13 +51,27 @@ public final class Shredder {
     public CompletableFuture<Shredded> shred(String name) {
         return shards.caughtUp()
                 .thenCompose(done -> {
-                    shards.state().requireTopic("name", name);
+                    Topic topic = shards.state().requireTopic("name", name);
                     requireSpareKey();
+                    requireNoPlainObjects(topic);
                     return topics.delete(name);
                 })
                 .thenCompose(deleted -> changeMasterKey(name))
                 .thenCompose(masterKeyId ->
                         awaitRotation(POLLS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
+    }
+
+    /** Objects are never rewritten, so those uploaded before encryption stay readable without any key. */
+    private void requireNoPlainObjects(Topic topic) {
+        long bytes = topic.logs()
+                .flatMap(id -> shards.state().log(id).stream())
+                .mapToLong(log -> log.tier().plainBytes())
+                .sum();
+        if (bytes > 0) {
+            throw refused(
+                    "%d bytes of topic '%s' went to the object store before encryption was enabled, so no key protects them; shorten the topic's retention until they expire, prune the snapshots that contain them, and shred again"
+                            .formatted(bytes, topic.name()));
+        }
     }
 
     private long requireSpareKey() {

@@ -1,0 +1,108 @@
+package io.mq.core.broker.tier;
+
+import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentCache;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Checks that this node can read its tiered segments. It compares them with the store's listing after startup and once
+ * a day, and repeats a failed download until it succeeds, so that the problem outlasts the reader but not its cause.
+ *
+ * <p>Only one thread at a time may call each of the two checks.
+ */
+final class TierAudit {
+
+    static final String MISSING_ADVICE =
+            "check that mq.store.url names the same store on every node, and that nothing else deletes from it";
+
+    private static final Duration INTERVAL = Duration.ofDays(1);
+
+    /** While objects are missing, an operator is waiting to see whether a repair has worked. */
+    private static final Duration REPAIR_INTERVAL = Duration.ofMinutes(1);
+
+    private final StateView state;
+    private final TierStore store;
+    private final InstantSource clock;
+    private final AtomicReference<FailedDownload> failedDownload = new AtomicReference<>();
+    private Instant comparedAt = Instant.EPOCH;
+    private String missingExample = "";
+    private volatile int missingObjects;
+
+    private record FailedDownload(TieredSegment segment, ObjectStoreException cause, Instant time) {}
+
+    TierAudit(StateView state, TierStore store, InstantSource clock) {
+        this.state = state;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /** Compares the listing with the state if that is due, and throws if the last comparison found differences. */
+    void checkListing() throws IOException {
+        if (store.hasHistory() && hasPassed(missingObjects == 0 ? INTERVAL : REPAIR_INTERVAL, comparedAt)) {
+            compare();
+        }
+        if (missingObjects > 0) {
+            throw new IOException("%d objects are missing or have the wrong size, such as %s; %s"
+                    .formatted(missingObjects, missingExample, MISSING_ADVICE));
+        }
+    }
+
+    private void compare() throws IOException {
+        // Only a segment that is in the state both before and after the listing must appear in it.
+        Set<TieredSegment> missing = new HashSet<>();
+        state.logs().forEach(log -> missing.addAll(log.tier().segments()));
+        if (!missing.isEmpty()) {
+            Instant start = clock.instant();
+            store.list(missing::remove);
+            comparedAt = start;
+        }
+        missing.removeIf(segment -> !isRetained(segment));
+        missingExample = missing.isEmpty() ? "" : store.location(missing.iterator().next());
+        missingObjects = missing.size();
+    }
+
+    /** Downloads a segment, and remembers a failure for {@link #checkDownloads}. Thread-safe. */
+    void download(TieredSegment segment, SegmentCache.Target target) throws IOException {
+        try {
+            store.download(segment, target);
+            failedDownload.updateAndGet(failed -> failed == null || failed.segment.equals(segment) ? null : failed);
+        } catch (ObjectStoreException e) {
+            failedDownload.set(new FailedDownload(segment, e, clock.instant()));
+            throw e;
+        }
+    }
+
+    /** Throws while the segment of the last failed download is still needed and still unreadable. */
+    void checkDownloads() throws IOException {
+        FailedDownload failed = failedDownload.get();
+        if (failed == null || !isRetained(failed.segment)) {
+            return;
+        }
+        if (failed.cause instanceof CorruptObjectException && !hasPassed(REPAIR_INTERVAL, failed.time)) {
+            // Each attempt transfers the whole object.
+            throw failed.cause;
+        }
+        download(failed.segment, (bytes, position) -> {});
+    }
+
+    private boolean hasPassed(Duration interval, Instant since) {
+        return Duration.between(since, clock.instant()).abs().compareTo(interval) >= 0;
+    }
+
+    private boolean isRetained(TieredSegment segment) {
+        return state.log(segment.partition()).flatMap(log -> log.tier().find(segment.baseOffset())).isPresent();
+    }
+
+    int missingObjects() {
+        return missingObjects;
+    }
+}
