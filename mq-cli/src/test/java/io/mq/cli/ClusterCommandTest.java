@@ -9,6 +9,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterCommandTest extends WithRecordingNode {
 
+    @Test
+    void retentionIsResumed() {
+        responder = request -> "{}";
+
+        mq.run("cluster resume-retention --yes").ok();
+
+        assertThat(requests).containsExactly("POST /api/v1/cluster/resume-retention");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "describe, GET /api/v1/cluster",

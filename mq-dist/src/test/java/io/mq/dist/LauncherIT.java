@@ -1,5 +1,6 @@
 package io.mq.dist;
 
+import io.mq.core.error.Failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -45,6 +46,9 @@ class LauncherIT {
             server --data-dir 'a b', /mq-server.jar|--data-dir|a b|
             secure --json,           /mq-server.jar|secure|--json|
             inspect,                 /mq-server.jar|inspect|
+            snapshot restore,        /mq-server.jar|snapshot|restore|
+            snapshot list,           /mq-cli.jar|snapshot|list|
+            snapshot list --store-url=s, /mq-server.jar|snapshot|list|--store-url=s|
             bench unary,             /mq-bench.jar|unary|
             chaos --rounds 1,        .jar|--rounds|1|
             cluster drain dev,       /mq-cli.jar|cluster|drain|dev|

@@ -1,5 +1,6 @@
 package io.mq.server;
 
+import java.util.regex.Pattern;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -8,6 +9,9 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The base of commands that run the application's code without the application server. They accept every setting of
@@ -16,6 +20,11 @@ import picocli.CommandLine.Option;
 abstract class OfflineCommand implements Callable<Integer> {
 
     private static final String ENTRY_POINT = "io.mq.ejb.offline.OfflineCommands";
+
+    private static final Pattern SECRET_OPTION = Pattern.compile(".*-(key|token|password)");
+
+    @Spec
+    private CommandSpec spec;
 
     @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
     @SuppressWarnings("UnusedVariable") // Picocli handles this option.
@@ -30,6 +39,20 @@ abstract class OfflineCommand implements Callable<Integer> {
             System.err.println("mq: " + e.getMessage());
             return e.exitStatus();
         }
+    }
+
+    /** Returns the settings of this command line as shell words, each after a space. Secrets are masked. */
+    String serverOptions() {
+        StringBuilder words = new StringBuilder();
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+            String name = option.longestName();
+            if (spec.root().findOption(name) != null) {
+                String value = SECRET_OPTION.matcher(name).matches() ? "SECRET" : option.getValue();
+                words.append(' ').append(name).append(' ');
+                words.append(value.matches("[\\w/.:,-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+            }
+        }
+        return words.toString();
     }
 
     private static Consumer<Path> chownFor(Path dataDirectory) {

@@ -44,12 +44,15 @@ final class SnapshotCommand {
         @Parameters(arity = "0..1", paramLabel = "ID", description = "The snapshot. Default: the newest.")
         private String id = "";
 
+        @Option(names = "--snapshot", paramLabel = "ID", description = "The same as ID.")
+        private String idOption = "";
+
         @Option(names = "--deep", description = "Also download the objects and check their content.")
         private boolean isDeep;
 
         @Override
         public Integer call() throws IOException {
-            return run("verify", Map.of("snapshot", id, "deep", Boolean.toString(isDeep)));
+            return run("verify", Map.of("snapshot", id.isEmpty() ? idOption : id, "deep", Boolean.toString(isDeep)));
         }
     }
 
@@ -76,7 +79,7 @@ final class SnapshotCommand {
 
         @Override
         public Integer call() throws IOException {
-            return run("restore", Map.of("snapshot", id, "deep", Boolean.toString(!isSinglePass)));
+            return run("restore", Map.of("snapshot", id, "deep", Boolean.toString(!isSinglePass), "settings", serverOptions()));
         }
     }
 }

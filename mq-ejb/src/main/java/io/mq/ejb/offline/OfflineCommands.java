@@ -1,5 +1,7 @@
 package io.mq.ejb.offline;
 
+import io.mq.core.broker.offline.SnapshotRestore;
+import io.mq.core.broker.offline.StoredSnapshots;
 import io.mq.core.broker.offline.OfflineContext;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.nio.file.Path;
@@ -26,6 +28,13 @@ public final class OfflineCommands {
     }
 
     private static OfflineContext.Task task(String command, Map<String, String> options) {
-        throw new IllegalArgumentException("unknown command %s %s".formatted(command, options));
+        String id = options.get("snapshot");
+        boolean isDeep = Boolean.parseBoolean(options.get("deep"));
+        return switch (command) {
+            case "list" -> StoredSnapshots.task(StoredSnapshots::list);
+            case "verify" -> StoredSnapshots.task(snapshots -> snapshots.verify(id, isDeep));
+            case "restore" -> StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, id, isDeep, options.get("settings")));
+            default -> throw new IllegalArgumentException("unknown command " + command);
+        };
     }
 }

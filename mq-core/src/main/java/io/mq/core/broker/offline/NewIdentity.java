@@ -1,5 +1,6 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.backup.Transfers;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.FeatureLevels;
@@ -74,13 +75,25 @@ final class NewIdentity {
             return;
         }
         Map<String, Long> copied = history.list(store, "");
-        Transfers copies = new Transfers();
-        for (StoredObject object : objects) {
-            if (!copied.containsKey(object.name())) {
-                copies.add(object.bytes(), () -> store.copy(source.key(object.name()), history.key(object.name())));
+        List<StoredObject> missing = objects.stream().filter(object -> !copied.containsKey(object.name())).toList();
+        PrintedProgress progress = new PrintedProgress(context, "Copying tiered segments, which needs write access to the store");
+        progress.expect(missing.stream().mapToLong(StoredObject::bytes).sum());
+        Transfers.forEach(missing, object -> {
+            store.copy(source.key(object.name()), history.key(object.name()));
+            progress.advance(object.bytes());
+        });
+        if (store.url().startsWith("file:")) {
+            chownCopies(Path.of(store.url().substring("file:".length()).replace("%25", "%")));
+        }
+    }
+
+    /** Lets the node write to the directories that copying has created in a directory store. */
+    private void chownCopies(Path storeRoot) throws IOException {
+        for (Path directory : List.of(storeRoot.resolve(history.toString()), storeRoot.resolve(".uploads"))) {
+            if (disk.exists(directory)) {
+                context.chown().accept(directory);
             }
         }
-        copies.run("Copying tiered segments within the store:", context.progress());
     }
 
     /**

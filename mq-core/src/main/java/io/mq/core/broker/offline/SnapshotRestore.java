@@ -1,0 +1,220 @@
+package io.mq.core.broker.offline;
+
+import io.mq.core.broker.shard.RequiredKeys;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.config.StorageSettings;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.Logs;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StateImageCodec;
+import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.StartBlocker;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
+import io.mq.core.backup.Transfers;
+
+/**
+ * Implements {@code mq snapshot restore}. All checks come before the first write. See {@link NewIdentity} for what
+ * happens after a crash.
+ */
+public final class SnapshotRestore {
+
+    /** The size of an empty Derby database, rounded up. */
+    private static final long CHECKPOINT_BYTES_MIN = 8 << 20;
+
+    /** Derby stores each row in a table, an index and its log. */
+    private static final int CHECKPOINT_BYTES_PER_IMAGE_BYTE = 8;
+
+    private final OfflineContext context;
+    private final Disk disk;
+    private final Path root;
+    private final ObjectStore store;
+    private final Manifest manifest;
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private SnapshotRestore(OfflineContext context, ObjectStore store, Manifest manifest) {
+        this.context = context;
+        this.disk = context.disk();
+        this.root = context.root();
+        this.store = store;
+        this.manifest = manifest;
+    }
+
+    /**
+     * Restores a snapshot, and prints what to do next.
+     *
+     * @param id the snapshot, or an empty string for the newest
+     * @param isDeep whether to verify the checksums before writing, and not only while writing
+     * @param serverOptions the settings from the command line, which the node needs too
+     */
+    public static void run(StoredSnapshots snapshots, String id, boolean isDeep, String serverOptions) throws IOException {
+        Manifest manifest = snapshots.choose(id);
+        SnapshotRestore restore = new SnapshotRestore(snapshots.context(), snapshots.store(), manifest);
+        restore.requireEmptyDirectory();
+        restore.requireSpace();
+        List<StateImage> images = restore.readImages();
+        images.forEach(new RequiredKeys(snapshots.context().keyring())::check);
+        snapshots.requireIntact(manifest, isDeep);
+        restore.write(images);
+        RestoreReport.print(snapshots.context(), manifest, serverOptions);
+    }
+
+    private void requireEmptyDirectory() throws IOException {
+        if (StartBlocker.RESTORE.isSet(disk, root)) {
+            return;
+        }
+        for (Path entry : DataDirectory.contents(disk, root)) {
+            // A crash can leave the temporary file from which the marker is made.
+            if (!entry.toString().equals(StartBlocker.RESTORE.file(root) + ".tmp")) {
+                throw new StartupException(
+                        StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                        "%s is not empty (%s), and a restore never replaces data; stop its node and move the directory aside, or choose another --data-dir"
+                                .formatted(root, entry.getFileName()));
+            }
+        }
+    }
+
+    private long segmentBytes() {
+        return manifest.shards().stream().flatMap(shard -> shard.segments().stream()).mapToLong(Manifest.Segment::bytes).sum();
+    }
+
+    private void requireSpace() throws IOException {
+        // The first start creates a journal file.
+        long needed = segmentBytes() + context.configuration().get(StorageSettings.JOURNAL_FILE_BYTES);
+        for (Manifest.ShardFiles shard : manifest.shards()) {
+            needed += CHECKPOINT_BYTES_MIN + CHECKPOINT_BYTES_PER_IMAGE_BYTE * shard.image().bytes();
+        }
+        Path existing = root;
+        while (!disk.exists(existing)) {
+            existing = existing.getParent();
+        }
+        long available = disk.usableBytes(existing) + leftoverBytes();
+        if (available < needed) {
+            throw new StartupException(
+                    StartupFailure.DISK_FULL,
+                    "snapshot %s needs %s in %s, but only %s are free; free some space, or choose another --data-dir"
+                            .formatted(manifest.id(), PrintedProgress.size(needed), root, PrintedProgress.size(available)));
+        }
+    }
+
+    /** Returns the size of the segments that an interrupted restore has left. */
+    private long leftoverBytes() throws IOException {
+        long bytes = 0;
+        for (ShardDirectory shard : DataDirectory.shards(disk, root)) {
+            for (Path topic : shard.topicDirectories()) {
+                for (Path log : disk.list(topic)) {
+                    for (Path segment : disk.list(log)) {
+                        bytes += disk.size(segment);
+                    }
+                }
+            }
+        }
+        return bytes;
+    }
+
+    private List<StateImage> readImages() throws IOException {
+        List<StateImage> images = new ArrayList<>();
+        for (Manifest.ShardFiles shard : manifest.shards()) {
+            ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(shard.image().bytes()));
+            shard.image().download(store, manifest.id().history(), (bytes, position) -> content.put(bytes));
+            StateImage image = StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(content.array())));
+            if (image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L) > FeatureLevels.NEWEST) {
+                throw new StartupException(
+                        StartupFailure.NEWER_DATA_FORMAT,
+                        "snapshot %s was taken by mq %s; restore it with that version or a newer one".formatted(manifest.id(), manifest.summary().version()));
+            }
+            images.add(image);
+        }
+        return images;
+    }
+
+    @SuppressWarnings("try") // The lock only needs to be held.
+    private void write(List<StateImage> images) throws IOException {
+        disk.createDirectories(root);
+        // A repeated attempt takes the node's user from the owner of this directory.
+        context.chown().accept(root);
+        try (Closeable lock = DataDirectory.lockFor(StartBlocker.RESTORE, disk, root)) {
+            // A node may have run here while the snapshot was verified.
+            requireEmptyDirectory();
+            NewIdentity identity = NewIdentity.begin(context, StartBlocker.RESTORE);
+            for (ShardDirectory leftover : DataDirectory.shards(disk, root)) {
+                disk.deleteTree(leftover.topics().getParent());
+            }
+            identity.copyTiered(store, manifest.id().history(), manifest.shards().stream().flatMap(shard -> shard.tiered().stream()).toList());
+            writeShards(identity, images);
+            SignInGuard.markIfProtected(disk, root, images.get(0));
+            identity.finish();
+        }
+    }
+
+    private void writeShards(NewIdentity identity, List<StateImage> images) throws IOException {
+        Progress progress = new PrintedProgress(context, "Writing " + root);
+        progress.expect(segmentBytes());
+        List<Step> steps = new ArrayList<>();
+        // Creating the databases takes seconds, so it runs beside the downloads.
+        steps.add(() -> identity.write(images));
+        Set<Path> logs = new HashSet<>();
+        for (int shard = 0; shard < images.size(); shard++) {
+            ShardDirectory directory = new ShardDirectory(disk, root, shard);
+            Map<Path, Integer> activeBytes = activeBytes(directory, images.get(shard));
+            for (Manifest.Segment segment : manifest.shards().get(shard).segments()) {
+                Path file = directory.topics().resolve(segment.path());
+                logs.add(file.getParent());
+                steps.add(() -> download(segment, file, activeBytes.getOrDefault(file, 0), progress));
+            }
+        }
+        Transfers.forEach(steps, Step::run);
+        Transfers.forEach(logs, disk::forceDirectory);
+    }
+
+    /** Returns the size that the image records for each active segment. */
+    private static Map<Path, Integer> activeBytes(ShardDirectory directory, StateImage image) {
+        Map<Path, Integer> sizes = new HashMap<>();
+        image.rows(Logs.LOGS).forEach((id, log) -> sizes.put(
+                directory.partition(image.rows(Catalog.TOPICS).get(id.topicId()), id).resolve(NumberedFile.name(log.activeBase(), ".log")),
+                log.activeBytes()));
+        return sizes;
+    }
+
+    private void download(Manifest.Segment segment, Path path, int bytesMin, Progress progress) throws IOException {
+        disk.createDirectories(path.getParent());
+        try (DiskFile file = disk.create(path)) {
+            for (StoredObject part : segment.parts()) {
+                long start = file.size();
+                part.download(store, manifest.id().history(), (bytes, position) -> {
+                    progress.advance(bytes.remaining());
+                    file.writeFully(bytes, start + position);
+                });
+            }
+            if (segment.isDamaged() && file.size() < bytesMin) {
+                // A truncated active segment would stop the start, whereas zeros fail only the reads of those batches.
+                file.writeFully(ByteBuffer.allocate(1), bytesMin - 1L);
+            }
+            file.force();
+        }
+    }
+}
