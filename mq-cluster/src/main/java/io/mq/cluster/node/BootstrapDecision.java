@@ -33,15 +33,30 @@ sealed interface BootstrapDecision {
      * @param config the cluster settings; all nodes must list the same seeds in the same order
      */
     static BootstrapDecision of(NodeInfo self, List<NodeInfo> present, int unknown, ClusterConfig config) {
-        Optional<NodeInfo> other =
-                present.stream().filter(node -> node.shards() != self.shards()).findFirst();
+        List<NodeInfo> members =
+                present.stream().filter(node -> node.cluster().isPresent()).toList();
+        Optional<NodeInfo> member = members.stream().findFirst();
+        for (NodeInfo node : members) {
+            NodeInfo first = members.get(0);
+            if (!node.cluster().equals(first.cluster())) {
+                return new Wait(
+                        "node %s belongs to cluster %s, but node %s to cluster %s; stop the nodes of the cluster that this node must not join, such as those from before a restore or recovery"
+                                .formatted(first.nodeId(), first.cluster().orElseThrow(), node.nodeId(), node.cluster().orElseThrow()));
+            }
+        }
+        // Once a cluster exists, another joining node with a wrong count must not hold this node up.
+        Optional<NodeInfo> other = (members.isEmpty() ? present : members)
+                .stream().filter(node -> node.shards() != self.shards()).findFirst();
+        if (other.isPresent() && config.shards().isEmpty() && !self.hasData() && ShardCount.of(present) != self.shards()) {
+            return new Wait(
+                    "this node started before it could learn that the shard count is %d; restart this node"
+                            .formatted(ShardCount.of(present)));
+        }
         if (other.isPresent()) {
             return new Wait(
                     "node %s has mq.cluster.shards=%d and this node mq.cluster.shards=%d; start all nodes with the same value, and keep the original value for an existing cluster"
                             .formatted(other.get().nodeId(), other.get().shards(), self.shards()));
         }
-        Optional<NodeInfo> member =
-                present.stream().filter(node -> node.cluster().isPresent()).findFirst();
         if (member.isPresent() && member.get().reachedLevel() > self.knownLevel()) {
             return new Wait(self.whyTooOld(member.get().reachedLevel()));
         }

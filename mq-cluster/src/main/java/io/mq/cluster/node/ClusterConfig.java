@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The cluster settings of a node.
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param address the JGroups address at which other nodes reach this node; Raft uses the next port
  * @param seeds the nodes to contact for discovery; only this node if none are configured
  * @param size the number of nodes required to form a new cluster
- * @param shards the number of shards in the cluster
+ * @param shards the number of shards in the cluster; empty to take it from the stored data or the other nodes
  * @param replicationFactor the desired number of voters per shard
  * @param stack the JGroups protocol stack file; empty for the built-in stack
  * @param snapshotBytesPerSecond the rate limit for fetching snapshots
@@ -36,7 +37,7 @@ public record ClusterConfig(
         HostAndPort address,
         ClusterSeeds seeds,
         int size,
-        int shards,
+        OptionalInt shards,
         int replicationFactor,
         Optional<Path> stack,
         Duration electionTimeout,
@@ -62,7 +63,9 @@ public record ClusterConfig(
                 address,
                 seeds,
                 size(configuration, seeds),
-                configuration.get(ClusterSettings.SHARDS),
+                configuration.isGiven(ClusterSettings.SHARDS)
+                        ? OptionalInt.of(configuration.get(ClusterSettings.SHARDS))
+                        : OptionalInt.empty(),
                 configuration.get(ClusterSettings.REPLICATION_FACTOR),
                 configuration.get(ClusterSettings.STACK),
                 configuration.get(ClusterSettings.ELECTION_TIMEOUT),

@@ -60,11 +60,11 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
     static Optional<ClusterIdentity> load(DataDirectory directory, ClusterConfig config) {
         Optional<ClusterIdentity> stored = load(directory.disk(), directory.root());
         String nodeId = config.nodeId();
-        if (stored.isPresent() && stored.get().shards != config.shards()) {
+        if (stored.isPresent() && stored.get().shards != config.shards().orElse(stored.get().shards)) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
                     "mq.cluster.shards=%d, but the cluster of the data directory %s has %d, and the number of shards is fixed when a cluster is formed; start the node with mq.cluster.shards=%d"
-                            .formatted(config.shards(), directory.root(), stored.get().shards, stored.get().shards));
+                            .formatted(config.shards().getAsInt(), directory.root(), stored.get().shards, stored.get().shards));
         }
         if (stored.isPresent() && !nodeId.isEmpty() && !nodeId.equals(stored.get().nodeId)) {
             throw new StartupException(

@@ -3,6 +3,7 @@ package io.mq.cluster.node;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.AdministrationRoute;
 import io.mq.cluster.ratis.DamagedLogException;
+import io.mq.cluster.ratis.ProposalOutcome;
 import io.mq.cluster.ratis.ProposalRoute;
 import io.mq.cluster.ratis.RatisConfig;
 import io.mq.cluster.ratis.RatisNode;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -68,7 +70,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private final ClusterConfig config;
     private final Peers.Connector connector;
-    private final List<KnownLeadership> leaderships;
+    private volatile List<KnownLeadership> leaderships = List.of();
     private final ScheduledExecutorService ticks =
             Executors.newSingleThreadScheduledExecutor(ClusterThreads.named("mq-cluster"));
     private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
@@ -79,15 +81,15 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private DataDirectory directory;
     private Optional<ClusterIdentity> identity;
     private NodeInfo initialInfo;
-    private RatisNode ratis;
+    private volatile RatisNode ratis;
 
-    /** The components of each shard. Initially empty, and set before this node connects to other nodes. */
+    /** The components of each shard. Initially empty, and set before this node answers other nodes. */
     private volatile List<ShardComponents> shardComponents = List.of();
 
     private volatile BrokerStatus status;
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
-    /** This field and the next three are null until this node has connected to the other nodes during startup. */
+    /** This field and the next three are null until they are set during startup. */
     private volatile Peers peers;
 
     private volatile ClusterMaintenance maintenance;
@@ -103,8 +105,6 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public ClusterNode(ClusterConfig config, Peers.Connector connector) {
         this.config = config;
         this.connector = connector;
-        this.leaderships =
-                Stream.generate(KnownLeadership::new).limit(config.shards()).toList();
     }
 
     // --- called before the shards are open ---
@@ -121,8 +121,47 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     @Override
+    public void identify(DataDirectory opened) throws IOException {
+        directory = opened;
+        identity = ClusterIdentity.load(opened, config);
+        String givenId = config.nodeId().isEmpty() ? opened.nodeId() : config.nodeId();
+        String nodeId = identity.map(ClusterIdentity::nodeId).orElse(givenId);
+        String peerId = identity.map(ClusterIdentity::peerId).orElseGet(() -> ClusterIdentity.newPeerId(nodeId));
+        OptionalInt count = identity.isPresent()
+                ? OptionalInt.of(identity.get().shards())
+                : ShardCount.findLocally(opened, config.shards());
+        initialInfo = info(nodeId, peerId, false, count.orElse(1));
+        if (count.isEmpty()) {
+            // Only a node without data connects before its recovery, so "no data" is safe to announce.
+            try {
+                peers = connector.connect(config, initialInfo, new Handler());
+            } catch (IOException e) {
+                throw cannotListen(e);
+            }
+            count = OptionalInt.of(ShardCount.learn(peers, config));
+        }
+        leaderships = Stream.generate(KnownLeadership::new).limit(count.getAsInt()).toList();
+    }
+
+    private NodeInfo info(String nodeId, String peerId, boolean hasData, int shards) {
+        return new NodeInfo(
+                config.addresses(nodeId),
+                peerId,
+                identity.map(ClusterIdentity::cluster),
+                config.address().toString(),
+                config.raft().toString(),
+                hasData,
+                false,
+                true,
+                shards,
+                FeatureLevels.NEWEST,
+                FeatureLevels.FIRST,
+                masterKeys);
+    }
+
+    @Override
     public int shards() {
-        return config.shards();
+        return leaderships.size();
     }
 
     @Override
@@ -134,36 +173,19 @@ public final class ClusterNode implements NodeMembership, Closeable {
         replicas.add(replica);
         ReplicaLinks links =
                 new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
-        Optional<ProposalRoute> route = Optional.of(config.shards() > 1 ? links : new AdministrationRoute(links));
+        Optional<ProposalRoute> route = Optional.of(shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }
 
     private void prepare(DataDirectory opened, boolean hasData, int entryBytesMax) {
-        directory = opened;
-        identity = ClusterIdentity.load(opened, config);
-        String givenId = config.nodeId().isEmpty() ? opened.nodeId() : config.nodeId();
-        String nodeId = identity.map(ClusterIdentity::nodeId).orElse(givenId);
-        String peerId = identity.map(ClusterIdentity::peerId).orElseGet(() -> ClusterIdentity.newPeerId(nodeId));
-        initialInfo = new NodeInfo(
-                config.addresses(nodeId),
-                peerId,
-                identity.map(ClusterIdentity::cluster),
-                config.address().toString(),
-                config.raft().toString(),
-                hasData,
-                false,
-                true,
-                config.shards(),
-                FeatureLevels.NEWEST,
-                FeatureLevels.FIRST,
-                masterKeys);
+        initialInfo = info(initialInfo.nodeId(), initialInfo.peerId(), hasData, shards());
         ratis = new RatisNode(new RatisConfig(
-                peerId,
+                initialInfo.peerId(),
                 opened.raft(),
                 config.raft().host(),
                 config.raft().port(),
                 entryBytesMax,
-                config.shards(),
+                shards(),
                 config.electionTimeout(),
                 config.certificates()));
     }
@@ -179,7 +201,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
                 config.replicationFactor(),
                 new Self());
-        proposals = new ForwardedProposals(ratis, config.shards(), () -> status == null || !status.isDiskFull());
+        proposals = new ForwardedProposals(ratis, shards(), () -> status == null || !status.isDiskFull());
         // Connect to the other nodes before starting Ratis. Connecting detects a duplicate node id, and a node with a
         // duplicate id must never vote.
         Peers connected = connect();
@@ -235,14 +257,28 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private Peers connect() {
         try {
             ratis.requireFreePort();
-            return connector.connect(config, initialInfo, new Handler());
+            if (peers == null) {
+                return connector.connect(config, initialInfo, new Handler());
+            }
         } catch (IOException e) {
-            throw new StartupException(
+            throw cannotListen(e);
+        }
+        if (!refusal.isEmpty()) {
+            throw new StartupException(StartupFailure.BAD_CONFIGURATION, refusal);
+        }
+        if (initialInfo.shards() > 1 || initialInfo.hasData()) {
+            // Correct what this node announced before it had opened its shards.
+            peers.announce(initialInfo);
+        }
+        return peers;
+    }
+
+    private StartupException cannotListen(IOException e) {
+        return new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
                     "this node cannot listen for cluster traffic at mq.cluster.addr=%s: %s; set an address of this machine where both the port and the next port are free"
                             .formatted(config.address(), e.getMessage()),
                     e);
-        }
     }
 
     // --- the maintenance thread ---
@@ -272,7 +308,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private void leave() {
         try {
             peers.close();
-            ratis.close();
+            if (ratis != null) {
+                ratis.close();
+            }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "This node did not leave its cluster properly; stop it", e);
         }
@@ -305,11 +343,18 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
         @Override
         public byte[] answer(byte[] request) throws IOException {
+            if (requestHandler == null) {
+                throw new IOException("the node is starting");
+            }
             return requestHandler.answer(NodeRequest.decode(request));
         }
 
         @Override
         public void proposed(byte[] proposal, Consumer<byte[]> answer) {
+            if (proposals == null) {
+                answer.accept(ProposalOutcome.NOT_LEADING.encoded());
+                return;
+            }
             proposals.submit(proposal, answer);
         }
 

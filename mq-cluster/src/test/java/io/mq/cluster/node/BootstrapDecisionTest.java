@@ -6,6 +6,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,26 @@ class BootstrapDecisionTest {
                     BootstrapDecision.of(withData(A), present, 0, config),
                     "start this node with an empty data directory");
         }
+    }
+
+    @Test
+    void waitsWhileTwoClustersAreReachable() {
+        List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), NodeInfos.withShards("c", 1).withCluster(new UUID(7, 7)));
+        assertWaits(BootstrapDecision.of(A, present, 0, listed()), "but node c to cluster " + new UUID(7, 7));
+    }
+
+    @Test
+    void shardCountOfAMemberOverridesThatOfAnotherJoiningNode() {
+        List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), NodeInfos.withShards("c", 3));
+        assertThat(ShardCount.of(present)).isEqualTo(1);
+        assertThat(BootstrapDecision.of(A, present, 0, listed())).isEqualTo(new BootstrapDecision.Join(CLUSTER));
+    }
+
+    @Test
+    void asksForARestartIfTheClusterAppearsAfterTheShardsWereOpened() {
+        List<NodeInfo> present = List.of(A, NodeInfos.withShards("c", 3).withCluster(CLUSTER));
+        ClusterConfig unset = ClusterConfigs.withShards(listed(), OptionalInt.empty());
+        assertWaits(BootstrapDecision.of(A, present, 0, unset), "the shard count is 3; restart this node");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.mq.core.tls.LiveCertificates;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Creates cluster configurations for nodes on the loopback interface. */
 public final class ClusterConfigs {
@@ -40,7 +41,7 @@ public final class ClusterConfigs {
                 address,
                 seeds,
                 size,
-                1,
+                OptionalInt.of(1),
                 3,
                 Optional.empty(),
                 ELECTION_TIMEOUT,
@@ -50,7 +51,7 @@ public final class ClusterConfigs {
                 certificates);
     }
 
-    static ClusterConfig withShards(ClusterConfig config, int shards) {
+    static ClusterConfig withShards(ClusterConfig config, OptionalInt shards) {
         return copy(config, shards, config.snapshotBytesPerSecond());
     }
 
@@ -58,7 +59,7 @@ public final class ClusterConfigs {
         return copy(config, config.shards(), bytes);
     }
 
-    private static ClusterConfig copy(ClusterConfig config, int shards, long snapshotBytesPerSecond) {
+    private static ClusterConfig copy(ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond) {
         return new ClusterConfig(
                 config.nodeId(),
                 config.address(),

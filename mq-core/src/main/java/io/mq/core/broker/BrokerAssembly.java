@@ -168,7 +168,10 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
-        membership.ifPresent(nodeMembership -> nodeMembership.setMasterKeyIds(keyring.masterKeyIds()));
+        if (membership.isPresent()) {
+            membership.get().setMasterKeyIds(keyring.masterKeyIds());
+            membership.get().identify(directory);
+        }
         requireAllShards();
         List<StateChangeRelay> relays = new ArrayList<>();
         List<ShardData> recovered = new ArrayList<>();

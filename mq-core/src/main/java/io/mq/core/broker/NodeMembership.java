@@ -27,6 +27,14 @@ public interface NodeMembership {
      */
     void setMasterKeyIds(Set<Long> ids);
 
+    /**
+     * Determines this node's identity and the number of shards. Called once, after {@link #setMasterKeyIds} and before
+     * {@link #shards}. A new node may block for a few seconds to ask the other nodes.
+     *
+     * @throws StartupException if the settings contradict the data directory
+     */
+    void identify(DataDirectory directory) throws IOException;
+
     /** Returns the number of shards in the cluster. */
     int shards();
 

@@ -41,7 +41,7 @@ public final class ClusterSettings {
             "number",
             "1",
             "1 to 64",
-            "The number of shards (Raft groups, each with its own leader) over which partitions are spread. Must be the same on all nodes, and cannot change once the cluster is formed. Topics that existed before then stay in the first shard.",
+            "The number of shards (Raft groups, each with its own leader) over which partitions are spread. It cannot change once the cluster is formed. If it is not set, a node takes it from its data directory or from the other nodes. Topics that existed before then stay in the first shard.",
             Parsers.integer(1, 64));
 
     public static final Setting<Integer> REPLICATION_FACTOR = GROUP.add(

@@ -252,7 +252,15 @@ final class CommandMix {
                 random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()),
                 random.nextBoolean()
                         ? Lifetime.UNSET
-                        : new Lifetime(Optional.of(Duration.ofSeconds(random.nextInt(3))), Optional.of(true)));
+                        : anyLifetime());
+    }
+
+    private Lifetime anyLifetime() {
+        return switch (random.nextInt(3)) {
+            case 0 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(Duration.ZERO));
+            case 1 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER));
+            default -> new Lifetime(Optional.of(Duration.ofSeconds(2)), Optional.of(true));
+        };
     }
 
     private Instant anyTime() {

@@ -50,10 +50,10 @@ final class LocalCluster implements Closeable {
     record Node(ClusterNode clusterNode, Broker broker, BrokerMetrics metrics) {}
 
     private final Map<String, String> moreSettings = new TreeMap<>();
-    private final int shards;
+    private OptionalInt shards;
 
     private LocalCluster(int shards) {
-        this.shards = shards;
+        this.shards = OptionalInt.of(shards);
     }
 
     /** Creates a cluster without starting its nodes. */
@@ -72,6 +72,11 @@ final class LocalCluster implements Closeable {
     /** Applies a setting to the nodes that are started after this call. */
     void set(String key, String value) {
         moreSettings.put(key, value);
+    }
+
+    /** Sets {@code mq.cluster.shards} for the nodes that are started after this call. */
+    void setShards(OptionalInt count) {
+        shards = count;
     }
 
     void start(String nodeId, Path data) {

@@ -225,6 +225,9 @@ final class LargestCommands {
                 // allow that, but logs written by 0.3.0 may contain such a command.
                 new MirrorTopicCommand(1, MILLIS),
                 new DeleteTopicCommand(3),
+                new CreateTopicCommand(name(), 1, CONFIG.withLocalRetention(Duration.ZERO), SEGMENT_BYTES_MAX, NOW),
+                new AlterTopicCommand(2, 0, CONFIG.withLocalRetention(TopicConfig.FOREVER.minusMillis(1))),
+                new PutTopicCommand(spreadTopic(14, CONFIG.withLocalRetention(Duration.ZERO))),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
