@@ -96,6 +96,11 @@ public final class BrokerFixture implements AutoCloseable {
         return this;
     }
 
+    public BrokerFixture withoutObjectStore() {
+        objectStore = StoreConfig.NONE;
+        return this;
+    }
+
     public BrokerConfig config() {
         Configuration configuration = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         return BrokerConfig.from(

@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.TieredSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -98,6 +99,7 @@ class CommandCodecTest {
                 new DeleteTopicCommand(Integer.MAX_VALUE),
                 new DeleteGroupCommand("group"),
                 new AdvanceLogStartCommand(PARTITION, 1L << 50),
+                new AddTieredSegmentCommand(new TieredSegment(PARTITION, 5, 1L << 50, 1 << 30, 7, 9, true, -3)),
                 new OpenProducerCommand(-1, 7, TIME),
                 new OpenProducerCommand(-1, 7, TIME, OptionalInt.of(3)),
                 PlacedAppendCommand.of(new AppendCommand(

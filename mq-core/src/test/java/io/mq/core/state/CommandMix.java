@@ -1,5 +1,7 @@
 package io.mq.core.state;
 
+import io.mq.core.command.AddTieredSegmentCommand;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
@@ -179,6 +181,8 @@ final class CommandMix {
             return new ExpireProducersCommand(List.of(1L, 1L + random.nextInt(PRODUCERS)), anyTime());
         } else if (dice < 65) {
             return anyProducersAppend();
+        } else if (dice < 67) {
+            return new AddTieredSegmentCommand(new TieredSegment(anyPartition(), 0, 1, 100, 1, 2, random.nextBoolean(), 3));
         }
         return append(anyPartition(), anyBatch());
     }

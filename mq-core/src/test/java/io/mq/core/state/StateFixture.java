@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.message.TieredSegment;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
@@ -127,6 +128,7 @@ public final class StateFixture {
             List<Topic> topics,
             Map<String, List<GroupOffset>> offsets,
             Map<PartitionId, LogState> logs,
+            Set<TieredSegment> tiered,
             Map<Long, ProducerState> producers,
             Map<ProducerSequences.Key, ProducerSequences> sequences,
             List<List<?>> access,
@@ -168,6 +170,7 @@ public final class StateFixture {
                 state.catalog().topics(),
                 offsets,
                 logs,
+                state.logs().all().stream().flatMap(log -> log.tier().segments().stream()).collect(Collectors.toSet()),
                 Map.copyOf(state.producers().byId()),
                 Map.copyOf(state.producers().sequences()),
                 List.of(

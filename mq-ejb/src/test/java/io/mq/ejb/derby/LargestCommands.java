@@ -1,5 +1,7 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.AddTieredSegmentCommand;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.command.ResumeRetentionCommand;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.CommitSnapshotCommand;
@@ -358,6 +360,9 @@ final class LargestCommands {
         add(
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
+                // Enabling encryption has completed the partition's first segment.
+                new AddTieredSegmentCommand(new TieredSegment(
+                        PARTITION, 0, MESSAGES, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, true, Integer.MIN_VALUE)),
                 new AppendCommand(PARTITION, EncryptedBatch.encrypt(batch(MESSAGES), 1, 0, key.id(), none)));
     }
 }
