@@ -57,6 +57,14 @@ groups:
           summary: "{{ $labels.instance }} has had no checkpoint for {{ $value | humanizeDuration }}"
           description: The journal grows, and so does the time of a restart. GET /health says why.
 
+      - alert: MqTierFailing
+        expr: mq_tier_failing == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use tiered storage"
+          description: Old messages may be unreadable, and the disk may fill up. GET /health says why.
+
       - alert: MqPublishingSlow
         expr: histogram_quantile(0.99, rate(mq_publish_seconds_bucket[5m])) > 1
         for: 10m
