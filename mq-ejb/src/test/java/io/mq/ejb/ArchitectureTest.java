@@ -30,6 +30,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.sql..", "javax.sql..", "org.apache.derby.."));
 
+    /** The launcher omits the SDK unless an S3 store is configured. */
+    @ArchTest
+    static final ArchRule onlyTheS3StoreNeedsTheAwsSdk = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.mq.ejb.s3")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.mq.ejb.s3", "software.amazon..", "org.apache.hc.."));
+
     @ArchTest
     static final ArchRule theStoreKnowsNothingOfTheContainer = noClasses()
             .that()

@@ -29,6 +29,12 @@ final class LightEar {
 
     private static final Pattern LIBRARY = Pattern.compile("lib/[^/]+\\.jar");
 
+    /** The AWS SDK and its dependencies. Every jar on the class path costs memory and slows down class loading. */
+    private static final Pattern S3_LIBRARY = Pattern.compile("lib/(s3|apache5-client|arns|auth|aws-core|aws-\\w+-protocol"
+            + "|checksums|crt-core|endpoints-spi|eventstream|http-auth(-aws.*)?|http-client-spi|identity-spi|json-utils|metrics-spi"
+            + "|profiles|protocol-core|regions|retries|sdk-core|third-party-jackson-core|utils(-lite)?"
+            + "|httpclient5|httpcore5(-h2)?|reactive-streams)(-spi)?\\.jar");
+
     /** A library with one of these descriptors contains beans, entities or servlets, and must stay in the EAR. */
     private static final List<String> DESCRIPTORS =
             List.of("META-INF/beans.xml", "META-INF/persistence.xml", "META-INF/web-fragment.xml");
@@ -47,8 +53,11 @@ final class LightEar {
 
     private LightEar() {}
 
-    /** @return the EAR to deploy, which works only in the given Payara domain */
-    static Path write(InputStream whole, Path domain) throws IOException {
+    /**
+     * @param usesS3 whether to keep the libraries of the S3 store
+     * @return the EAR to deploy, which works only in the given Payara domain
+     */
+    static Path write(InputStream whole, Path domain, boolean usesS3) throws IOException {
         Path light = domain.resolve("mq.ear");
         Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
         List<String> classPath = new ArrayList<>();
@@ -57,6 +66,9 @@ final class LightEar {
             out.setLevel(Deflater.NO_COMPRESSION);
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 String name = entry.getName();
+                if (!usesS3 && S3_LIBRARY.matcher(name).matches()) {
+                    continue;
+                }
                 if (!LIBRARY.matcher(name).matches()) {
                     out.putNextEntry(new ZipEntry(name));
                     in.transferTo(out);

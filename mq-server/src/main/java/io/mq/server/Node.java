@@ -64,11 +64,11 @@ final class Node {
         }
     }
 
-    private static Path application(Path domain) throws IOException {
+    private Path application(Path domain) throws IOException {
         String other = System.getProperty(OTHER_EAR);
         try (InputStream ear =
                 other == null ? RuntimeDirectory.resource("mq/mq.ear") : Files.newInputStream(Path.of(other))) {
-            return LightEar.write(ear, domain);
+            return LightEar.write(ear, domain, Boolean.parseBoolean(settings.get("uses-s3")));
         }
     }
 }

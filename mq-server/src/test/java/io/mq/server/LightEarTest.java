@@ -32,7 +32,18 @@ class LightEarTest {
                 "lib/plain.jar", Jars.of(Map.of("plain.txt", CONTENT)),
                 "lib/with blank.jar", Jars.of(Map.of("blank.txt", CONTENT)),
                 "lib/users.jar", Jars.of(Map.of("META-INF/beans.xml", new byte[0]))));
-        light = LightEar.write(new ByteArrayInputStream(ear), domain);
+        light = LightEar.write(new ByteArrayInputStream(ear), domain, false);
+    }
+
+    @Test
+    void awsSdkIsUnpackedOnlyForAnS3Store(@TempDir Path with, @TempDir Path without) throws IOException {
+        byte[] ear = Jars.of(Map.of("lib/s3.jar", Jars.of(Map.of("s3.txt", CONTENT))));
+
+        LightEar.write(new ByteArrayInputStream(ear), with, true);
+        LightEar.write(new ByteArrayInputStream(ear), without, false);
+
+        assertThat(with.resolve("libraries/s3.jar")).exists();
+        assertThat(without.resolve("libraries")).isEmptyDirectory();
     }
 
     @Test

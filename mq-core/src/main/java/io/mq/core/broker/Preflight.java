@@ -13,6 +13,7 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
+import io.mq.core.objectstore.S3Config;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
@@ -34,13 +35,15 @@ public final class Preflight {
      * Runs the checks for the launcher. The signature uses only JDK types, because the launcher loads this class
      * through a separate class loader.
      *
-     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}; empty if a check failed, in which
-     *     case {@link StartupReport} has the cause
+     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, and {@code uses-s3}; empty if a
+     *     check failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report() {
         try {
             Configuration configuration = run();
             return Map.of(
+                    "uses-s3",
+                    Boolean.toString(S3Config.isSelected(configuration)),
                     NodeSettings.DATA_DIR.key(),
                     BrokerConfig.from(configuration).dataDirectory().toString(),
                     NodeSettings.HTTP_ADDR.key(),

@@ -37,7 +37,7 @@ class ConfigurationTest {
      * later.
      */
     private static Stream<Setting<?>> settingsWithBadValues() {
-        Set<String> anyText = Set.of("path", "path or URL", "text", "key");
+        Set<String> anyText = Set.of("path", "path or URL", "url", "text", "key");
         return settings().filter(setting -> !anyText.contains(setting.type()));
     }
 

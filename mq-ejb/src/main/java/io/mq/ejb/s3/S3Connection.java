@@ -1,0 +1,172 @@
+package io.mq.ejb.s3;
+
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.objectstore.S3Config;
+import io.mq.core.objectstore.S3Config.Keys;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.TlsKeyManagersProvider;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/**
+ * Creates the SDK's client on first use, and holds the current keys. Every option that the SDK would look up in profile
+ * files or instance metadata is set explicitly, so that a node contacts only the configured endpoint.
+ */
+final class S3Connection implements Closeable {
+
+    /** Enough for a brief fault. Callers retry after longer outages. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** More than the threads that use the store, so that no request waits for a connection. */
+    private static final int CONNECTIONS_MAX = 64;
+
+    /** Their debug output contains keys and message content. Loggers keep a level only while they are referenced. */
+    private static final List<Logger> LIBRARY_LOGS =
+            List.of(Logger.getLogger("software.amazon.awssdk"), Logger.getLogger("org.apache.hc.client5"));
+
+    private final S3Config config;
+    private volatile Keys keys;
+
+    /** Guarded by {@code this}, like the fields below. Null until the first use. */
+    private S3Client client;
+
+    private SdkHttpClient http;
+    private boolean isClosed;
+
+    S3Connection(S3Config config) {
+        this.config = config;
+        this.keys = config.keys();
+    }
+
+    synchronized S3Client client() throws ObjectStoreException {
+        if (isClosed) {
+            throw new ObjectStoreException("the store is closed because the node is stopping; retry after the restart");
+        }
+        if (config.credentialsFile().isPresent()) {
+            keys = CredentialsFile.read(config.credentialsFile().get());
+        }
+        if (http == null) {
+            LIBRARY_LOGS.forEach(log -> log.setLevel(Level.INFO));
+            http = new WriteTimeoutClient(newHttpClient(), config.timeout());
+        }
+        if (client == null) {
+            client = newClient();
+        }
+        return client;
+    }
+
+    private S3Client newClient() {
+        return S3Client.builder()
+                .httpClient(http)
+                .endpointOverride(config.endpoint())
+                .region(Region.of(config.region()))
+                .forcePathStyle(config.isPathStyle())
+                .credentialsProvider(this::credentials)
+                // The mode "auto", which an environment variable can select, queries instance metadata.
+                .defaultsMode(DefaultsMode.STANDARD)
+                .dualstackEnabled(false)
+                .fipsEnabled(false)
+                // Many S3-compatible servers reject the SDK's default checksums. Objects have their own.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .overrideConfiguration(options -> options.defaultProfileFile(ProfileFile.aggregator().build())
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(ATTEMPTS_MAX)
+                                .build()))
+                .build();
+    }
+
+    private AwsCredentials credentials() {
+        Keys current = keys;
+        return current.sessionToken().isEmpty()
+                ? AwsBasicCredentials.create(current.accessKey(), current.secretKey())
+                : AwsSessionCredentials.create(current.accessKey(), current.secretKey(), current.sessionToken());
+    }
+
+    private SdkHttpClient newHttpClient() throws ObjectStoreException {
+        TrustManager[] trust = trustManagers();
+        return Apache5HttpClient.builder()
+                .connectionTimeout(config.timeout())
+                .connectionAcquisitionTimeout(config.timeout())
+                .socketTimeout(config.timeout())
+                .maxConnections(CONNECTIONS_MAX)
+                .tlsKeyManagersProvider(TlsKeyManagersProvider.noneProvider())
+                .proxyConfiguration(ProxyConfiguration.builder().useEnvironmentVariableValues(false).build())
+                .tlsTrustManagersProvider(() -> trust)
+                .build();
+    }
+
+    private TrustManager[] trustManagers() throws ObjectStoreException {
+        // Payara replaces the default truststore with its own, but a node and offline commands must trust the same CAs.
+        Path file = config.caFile().orElse(Path.of(System.getProperty("java.home"), "lib", "security", "cacerts"));
+        try {
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(config.caFile().isPresent() ? readPem(file) : KeyStore.getInstance(file.toFile(), (char[]) null));
+            return factory.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new ObjectStoreException(
+                    "cannot read the CA certificates in %s (%s); set mq.store.ca-file to a PEM file".formatted(file, e));
+        }
+    }
+
+    private static KeyStore readPem(Path file) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(file)) {
+            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("authority-" + store.size(), certificate);
+            }
+        }
+        if (store.size() == 0) {
+            throw new CertificateException("no certificate found");
+        }
+        return store;
+    }
+
+    /** Removes the keys from an error message, because some servers quote the request. */
+    String redact(String text) {
+        Keys current = keys;
+        String redacted = text;
+        for (String secret : List.of(current.sessionToken(), current.secretKey(), current.accessKey())) {
+            redacted = secret.isEmpty() ? redacted : redacted.replace(secret, "(hidden)");
+        }
+        return redacted;
+    }
+
+    /** Also ends the requests in progress. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (http != null) {
+            http.close();
+        }
+        if (client != null) {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.mq.ejb.s3;
+
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectKeys;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.objectstore.S3Config;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Stores objects in an S3 bucket. Each upload is a single request, so a failed upload leaves no parts behind. */
+final class S3ObjectStore implements ObjectStore {
+
+    private final S3Config config;
+    private final S3Connection connection;
+
+    S3ObjectStore(S3Config config) {
+        this.config = config;
+        this.connection = new S3Connection(config);
+    }
+
+    @Override
+    public String url() {
+        return "s3://%s/%s".formatted(config.bucket(), config.prefix()).replaceFirst("/$", "");
+    }
+
+    @Override
+    public void put(String key, long bytes, Content content) throws IOException {
+        String name = name(key);
+        Upload upload = new Upload(key, bytes, content);
+        try (upload) {
+            call("write", key, s3 -> s3.putObject(put -> put.bucket(config.bucket()).key(name), upload.body()));
+        } catch (ObjectStoreException e) {
+            upload.rethrowFailure();
+            throw e;
+        }
+    }
+
+    @Override
+    public InputStream get(String key) throws IOException {
+        String name = name(key);
+        return new Download(
+                call("read", key, s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name))),
+                e -> failure("read", key, e));
+    }
+
+    @Override
+    public void list(String prefix, Visitor visitor) throws IOException {
+        String token = null;
+        do {
+            ListObjectsV2Response page = page(prefix, token);
+            for (S3Object object : page.contents()) {
+                // Some servers and tools represent folders as empty objects.
+                if (!object.key().endsWith("/")) {
+                    visitor.visit(object.key().substring(config.prefix().length()), object.size());
+                }
+            }
+            token = page.isTruncated() ? page.nextContinuationToken() : null;
+        } while (token != null);
+    }
+
+    private ListObjectsV2Response page(String prefix, String token) throws ObjectStoreException {
+        ListObjectsV2Response page = call("list", prefix + "*", s3 -> s3.listObjectsV2(list ->
+                list.bucket(config.bucket()).prefix(config.prefix() + prefix).continuationToken(token)));
+        String next = page.nextContinuationToken();
+        // The SDK parses any XML, such as a web page, as an empty listing.
+        if (page.isTruncated() == null || (page.isTruncated() && (next == null || next.equals(token)))) {
+            throw failure("list", prefix + "*", new IOException("the response is not a valid S3 listing"));
+        }
+        return page;
+    }
+
+    @Override
+    public void copy(String sourceKey, String targetKey) throws IOException {
+        String source = name(sourceKey);
+        String target = name(targetKey);
+        try {
+            connection.client().copyObject(copy -> copy.sourceBucket(config.bucket())
+                    .sourceKey(source)
+                    .destinationBucket(config.bucket())
+                    .destinationKey(target));
+        } catch (RuntimeException e) {
+            // SeaweedFS reports a missing source as a bad request.
+            if (e instanceof S3Exception refusal && refusal.statusCode() == 400) {
+                get(sourceKey).close();
+            }
+            throw failure("copy", sourceKey, e);
+        }
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        String name = name(key);
+        try {
+            call("delete", key, s3 -> s3.deleteObject(delete -> delete.bucket(config.bucket()).key(name)));
+        } catch (NoSuchObjectException e) {
+            // Unlike AWS, some servers report that the object is already gone.
+        }
+    }
+
+    private String name(String key) throws ObjectStoreException {
+        return config.prefix() + ObjectKeys.requireValid(key);
+    }
+
+    private <T> T call(String verb, String key, Function<S3Client, T> request) throws ObjectStoreException {
+        try {
+            return request.apply(connection.client());
+        } catch (RuntimeException e) {
+            throw failure(verb, key, e);
+        }
+    }
+
+    /** Omits the cause, because its message is not redacted. */
+    private ObjectStoreException failure(String verb, String key, Exception e) {
+        String problem = Objects.toString(e.getMessage(), e.getClass().getSimpleName());
+        String advice = e.getCause() instanceof SSLException
+                ? "check mq.store.endpoint and mq.store.ca-file"
+                : "check the server, the network and mq.store.endpoint";
+        if (e instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
+            String code = Objects.toString(refusal.awsErrorDetails().errorCode(), "");
+            // Status 404 alone may also mean a missing bucket or a wrong endpoint.
+            if (code.equals("NoSuchKey")) {
+                return new NoSuchObjectException(this, key);
+            }
+            problem = "HTTP %d %s %s"
+                    .formatted(refusal.statusCode(), code, Objects.toString(refusal.awsErrorDetails().errorMessage(), ""))
+                    .replaceFirst("[. ]+$", "");
+            advice = advice(refusal.statusCode(), code);
+        }
+        return new ObjectStoreException("cannot %s %s/%s at %s: %s; %s"
+                .formatted(verb, url(), key, config.endpoint(), connection.redact(problem), advice));
+    }
+
+    private static String advice(int status, String code) {
+        if (code.equals("NoSuchBucket")) {
+            return "create the bucket or correct mq.store.url";
+        }
+        if (status == 401 || status == 403 || code.contains("Token")) {
+            return "check the store's credentials, their permissions and this machine's clock";
+        }
+        return status >= 500 || status == 429
+                ? "retry later, or check the server's log"
+                : "check mq.store.endpoint, mq.store.region and mq.store.path-style";
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}
