@@ -254,6 +254,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 .toList());
     }
 
+    /** Lets tests delay one of this node's replicas. */
+    ShardData data(int shard) {
+        return shardComponents.get(shard).data();
+    }
+
     private Peers connect() {
         try {
             ratis.requireFreePort();

@@ -1,5 +1,9 @@
 package io.mq.cluster.node;
 
+import io.mq.core.journal.Journal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.mq.core.config.Configuration;
 import io.mq.core.objectstore.StoreConfig;
 import static org.awaitility.Awaitility.await;
@@ -60,17 +64,17 @@ class SnapshotCutTest {
     void noSnapshotHasAMessageWithoutThoseThatWereAcknowledgedBeforeItWasSent() throws Exception {
         Path store = Files.createDirectory(root.resolve("store"));
         Map<SnapshotId, Long> startTimes = new HashMap<>();
-        List<Thread> writers = IntStream.range(0, CHAINS).mapToObj(seed -> new Thread(() -> write(new Random(seed)))).toList();
+        List<Thread> writers = IntStream.range(0, CHAINS).mapToObj(seed -> new Thread(() -> write(NODES.get(seed % NODES.size()), new Random(seed)))).toList();
         try (LocalCluster cluster = LocalCluster.withShards(SHARDS, NODES.toArray(String[]::new))) {
             cluster.set("mq.store.url", store.toString());
             NODES.forEach(node -> start(cluster, node));
             snapshot(cluster);
             await().atMost(LocalCluster.SOON).ignoreExceptions().untilAsserted(() -> cluster.leader().broker().topics().create("t", SHARDS, TopicConfig.DEFAULTS).join());
             writers.forEach(Thread::start);
-            for (int round = 1; round <= 15 * Integer.getInteger("mq.test.scale", 1); round++) {
+            for (int round = 1; round <= 8 * Integer.getInteger("mq.test.scale", 1); round++) {
                 long started = clock.incrementAndGet();
                 startTimes.put(snapshot(cluster), started);
-                if (round % 8 == 0) {
+                if (round % 5 == 0) {
                     String leader = cluster.leaderId(0);
                     cluster.stop(leader);
                     start(cluster, leader);
@@ -105,12 +109,12 @@ class SnapshotCutTest {
         brokers.put(node, cluster.node(node).broker());
     }
 
-    private void write(Random random) {
+    private void write(String node, Random random) {
         while (!isDone) {
             int partition = random.nextInt(SHARDS);
             long submitted = clock.incrementAndGet();
             try {
-                Published published = brokers.get(NODES.get(random.nextInt(NODES.size()))).publisher()
+                Published published = brokers.get(node).publisher()
                         .publish(new PublishRequest("t", OptionalInt.of(partition), ShardDataFixture.record("m"), false, Optional.empty())).join();
                 writes.add(new Write(partition, published.offset(), submitted, clock.incrementAndGet()));
             } catch (CompletionException | BrokerException e) {
@@ -120,11 +124,26 @@ class SnapshotCutTest {
         }
     }
 
+    /** Slows one replica down, so that its cut command is committed well after the others. */
+    private static void delay(Journal journal, AtomicBoolean isRunning) {
+        if (isRunning.get()) {
+            var unused = journal.view(position -> new CompletableFuture<>().completeOnTimeout(position, 150, TimeUnit.MILLISECONDS).join())
+                    .thenRun(() -> delay(journal, isRunning));
+        }
+    }
+
     private static SnapshotId snapshot(LocalCluster cluster) {
         return await().atMost(LocalCluster.SOON).pollDelay(Duration.ZERO).ignoreExceptions()
                 .until(() -> {
-                    Snapshots snapshots = cluster.leader().broker().snapshots();
-                    return SnapshotJobs.finished(snapshots, snapshots.create(false));
+                    LocalCluster.Node leader = cluster.leader();
+                    Snapshots snapshots = leader.broker().snapshots();
+                    AtomicBoolean isRunning = new AtomicBoolean(true);
+                    delay(leader.clusterNode().data(1).journal(), isRunning);
+                    try {
+                        return SnapshotJobs.finished(snapshots, snapshots.create(false));
+                    } finally {
+                        isRunning.set(false);
+                    }
                 }, job -> job.error().isEmpty())
                 .snapshot().orElseThrow();
     }
