@@ -125,11 +125,19 @@ public final class RestClient {
         }
         for (int retries = 0; ; retries++) {
             Response response = http.send(method, route, body == null ? "" : body.toString(), accept);
-            boolean isBusy = isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS;
+            boolean isBusy = (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || lacksStore(response);
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return response;
             }
         }
+    }
+
+    /** Returns whether the node could not read from its object store. Any such request is safe to repeat. */
+    private static boolean lacksStore(Response response) {
+        return response.status() == HttpStatus.SC_SERVICE_UNAVAILABLE
+                && Json.parse(response.body())
+                        .filter(problem -> problem.text("reason").equals("STORE_UNAVAILABLE"))
+                        .isPresent();
     }
 
     private Json json(Response response) {

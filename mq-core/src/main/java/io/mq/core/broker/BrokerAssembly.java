@@ -416,7 +416,7 @@ final class BrokerAssembly {
                 publisher,
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),
                 new MessageFetcher(shards, delivery),
-                new Searches(shards.state(), delivery, shards::caughtUp, threads.search(), threads.tail()),
+                new Searches(shards.state(), delivery, shards::caughtUp, threads.search(), threads.tail(), config.tierCacheBytes()),
                 startSampler(status.nodeId(), gauges),
                 groups,
                 new Consumers(

@@ -36,7 +36,8 @@ public record DeliveryContext(
         BatchCache batches,
         ReadBuffers readBuffers,
         ReadBuffers decryptionBuffers,
-        AtomicInteger activeSubscriptions) {
+        AtomicInteger activeSubscriptions,
+        DownloadWaits downloads) {
 
     public DeliveryContext(
             Executor executor,
@@ -58,7 +59,8 @@ public record DeliveryContext(
                 new BatchCache(decryptor, batchCache),
                 new ReadBuffers(),
                 new ReadBuffers(),
-                new AtomicInteger());
+                new AtomicInteger(),
+                new DownloadWaits(nanoClock));
     }
 
     /**

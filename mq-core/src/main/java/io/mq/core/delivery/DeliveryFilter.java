@@ -1,5 +1,7 @@
 package io.mq.core.delivery;
 
+import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -102,6 +104,15 @@ public final class DeliveryFilter {
         if (!hasExpired(last)) {
             return nextOffset;
         }
-        return Math.max(nextOffset, Math.min(log.offsetAtTime(nowMillis - ttlMillis + 1), log.end()));
+        long oldestMillis = nowMillis - ttlMillis + 1;
+        try {
+            return Math.max(nextOffset, Math.min(log.offsetAtTime(oldestMillis), log.end()));
+        } catch (SegmentNotCachedException miss) {
+            // Skip only whole segments. The next read waits for the download, and then repeats the lookup.
+            return log.tier().segments().stream()
+                    .takeWhile(segment -> segment.maxTimeMillis() < oldestMillis)
+                    .mapToLong(TieredSegment::endOffset)
+                    .reduce(nextOffset, Math::max);
+        }
     }
 }

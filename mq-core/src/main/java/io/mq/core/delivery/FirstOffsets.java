@@ -27,6 +27,9 @@ public final class FirstOffsets {
     /** The log end of each partition when this object was created. */
     private final Map<PartitionId, Long> ends = new HashMap<>();
 
+    /** The offsets of {@link #start} so far, so that {@link #find} can continue after a cache miss. */
+    private final Map<PartitionId, Long> resolved = new HashMap<>();
+
     /** @param start the start position to use if the group has no offset in any partition of the topic */
     public FirstOffsets(StateView state, String group, Topic topic, StartPosition start) {
         this.state = state;
@@ -49,15 +52,23 @@ public final class FirstOffsets {
                 .collect(Collectors.toSet());
     }
 
+    public int resolvedCount() {
+        return resolved.size();
+    }
+
     /** Returns the start offset for each {@linkplain #missing missing} partition. May block on the disk. */
     public Map<PartitionId, Long> find() throws IOException {
         Set<PartitionId> missing = missing();
         // A new group gets offsets in all partitions at once. If only some partitions lack an offset, those partitions
         // were added later and must be read from the beginning.
-        StartPosition from = missing.size() == topic.partitions() ? start : StartPosition.EARLIEST;
+        boolean isNewGroup = missing.size() == topic.partitions();
         Map<PartitionId, Long> offsets = new TreeMap<>();
         for (PartitionId partition : missing) {
-            long offset = from.resolve(state.requireLog(topic, partition));
+            SegmentLog log = state.requireLog(topic, partition);
+            if (isNewGroup && !resolved.containsKey(partition)) {
+                resolved.put(partition, start.resolve(log));
+            }
+            long offset = isNewGroup ? resolved.get(partition) : log.start();
             offsets.put(partition, Math.min(offset, ends.get(partition)));
         }
         return offsets;

@@ -1,5 +1,6 @@
 package io.mq.core.delivery;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
@@ -42,6 +43,9 @@ final class PartitionReader implements SubscriberAssignment {
 
     /** Whether {@link #waker} is registered to be called on the next append. */
     private volatile boolean isWaiting;
+
+    /** Whether the next batch is being downloaded from tiered storage. */
+    private volatile boolean isDownloading;
 
     /** The next offset to be sent. */
     private volatile long position;
@@ -159,6 +163,19 @@ final class PartitionReader implements SubscriberAssignment {
             waiters.add(partition, waker);
         }
         return isAtEnd();
+    }
+
+    boolean isDownloading() {
+        return isDownloading;
+    }
+
+    /** Suspends this reader after a cache miss, and runs {@code onResumed} when it should read again. */
+    void awaitDownload(SegmentNotCachedException miss, Runnable onResumed) {
+        isDownloading = true;
+        var unused = DownloadWaits.untilNextAttempt(miss).thenRun(() -> {
+            isDownloading = false;
+            onResumed.run();
+        });
     }
 
     void stopWaiting(AppendWaiters waiters) {

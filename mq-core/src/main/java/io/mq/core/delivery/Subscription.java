@@ -1,5 +1,6 @@
 package io.mq.core.delivery;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.ReadPool;
@@ -178,6 +179,9 @@ public final class Subscription {
                 readers.put(reader.partition(), reader);
                 roundRobin.add(reader);
             }
+        } catch (SegmentNotCachedException miss) {
+            // Only a reader without a group looks up its start here, so no revocation can overtake the retry.
+            var unused = DownloadWaits.untilNextAttempt(miss).thenRun(() -> assign(factory));
         } catch (IOException e) {
             end(context.unreadable(e));
         } catch (BrokerException e) {
@@ -285,8 +289,17 @@ public final class Subscription {
         run(() -> {
             runControls();
             return (isFirst && mustWaitForTurn())
-                    || send(RUN_MESSAGES_MAX, reader -> OptionalInt.of(reader.sendSome(subscriber, context)));
+                    || send(RUN_MESSAGES_MAX, this::sendStored);
         });
+    }
+
+    private OptionalInt sendStored(PartitionReader reader) throws IOException {
+        try {
+            return OptionalInt.of(reader.sendSome(subscriber, context));
+        } catch (SegmentNotCachedException miss) {
+            reader.awaitDownload(miss, this::signal);
+            return OptionalInt.of(0);
+        }
     }
 
     private void runOnSocket() {
@@ -301,11 +314,11 @@ public final class Subscription {
                 && subscriber.isReady();
     }
 
-    /** Returns the number of unsent messages in all partitions, or 0 if the subscription has ended. */
+    /** Returns the number of unsent messages in all readable partitions, or 0 if the subscription has ended. */
     private long backlog() {
         long backlog = 0;
         for (PartitionReader reader : roundRobin) {
-            backlog += Math.max(0, reader.end() - reader.position());
+            backlog += reader.isDownloading() ? 0 : Math.max(0, reader.end() - reader.position());
         }
         return backlog;
     }
@@ -366,7 +379,7 @@ public final class Subscription {
                     return false;
                 }
                 PartitionReader reader = roundRobin.get(turn);
-                if (reader.reachedEnd(context.waiters())) {
+                if (reader.isDownloading() || reader.reachedEnd(context.waiters())) {
                     atEnd++;
                     continue;
                 }

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -64,7 +65,16 @@ final class Browser {
                         || scannedBytes > SCANNED_BYTES_MAX) {
                     return Listing.before(found, partition, item.offset());
                 }
-                Optional<ListedMessage> message = show(backlog, item);
+                Optional<ListedMessage> message;
+                try {
+                    message = show(backlog, item);
+                } catch (SegmentNotCachedException miss) {
+                    if (scannedBytes == 0) {
+                        throw miss;
+                    }
+                    // End the page here, so that no messages stay in memory during the download.
+                    return Listing.before(found, partition, item.offset());
+                }
                 int bytes = message.map(Browser::sizeOf).orElse(0);
                 scannedBytes += bytes;
                 if (message.isPresent()

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -41,7 +42,10 @@ final class Copier {
         this.context = context;
     }
 
-    /** Copies one batch of dead messages to the dead-letter topic. The result is true if it made progress. */
+    /**
+     * Copies one batch of dead messages to the dead-letter topic. The result is true if it made progress. Fails with
+     * {@link SegmentNotCachedException} instead of waiting for a download, which would delay a worker's settlement.
+     */
     CompletableFuture<Boolean> writeDeadLetters(Topic topic, Backlog backlog) {
         if (backlog.count(Status.DEAD_LETTER_PENDING) == 0) {
             return CompletableFuture.completedFuture(false);
@@ -66,7 +70,7 @@ final class Copier {
      * Each call copies one batch. The result is true if the call made progress.
      */
     CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
-        return context.readAndSubmit(() -> copy(
+        return context.downloadAndSubmit(() -> copy(
                 topic,
                 backlog.id(),
                 Purpose.KEEP,
@@ -80,7 +84,7 @@ final class Copier {
      * Stores an edited copy of a message. The result is false if the message has changed since {@code item} was read.
      */
     CompletableFuture<Boolean> edit(Topic topic, QueueId queue, Item item, UnaryOperator<Record> change) {
-        return context.readAndSubmit(() -> copy(
+        return context.downloadAndSubmit(() -> copy(
                 topic,
                 queue,
                 Purpose.EDIT,
@@ -106,6 +110,11 @@ final class Copier {
             Optional<Record> content;
             try {
                 content = context.records().content(topic, item.content());
+            } catch (SegmentNotCachedException miss) {
+                if (copies.isEmpty()) {
+                    throw miss;
+                }
+                break;
             } catch (BrokerException e) {
                 DamagedRecords.requireDamage(e);
                 if (purpose == Purpose.EDIT) {

@@ -1,5 +1,9 @@
 package io.mq.core.queue;
 
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Status;
+import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
@@ -69,6 +73,9 @@ final class Dispatcher {
     private static final class Source {
         boolean isBusy;
         OptionalLong failedAt = OptionalLong.empty();
+
+        /** Set by a cache miss, and null again once the partition has leased messages or has none to offer. */
+        AwaitedDownload download;
 
         /**
          * When the dispatcher first found that every member holds too many messages to receive the partition's next
@@ -141,6 +148,15 @@ final class Dispatcher {
         return context.delivery().nanoClock().getAsLong();
     }
 
+    private Optional<SegmentNotCachedException> findMiss() {
+        for (Source source : sources.values()) {
+            if (source.download != null) {
+                return Optional.of(source.download.miss());
+            }
+        }
+        return Optional.empty();
+    }
+
     private void step() {
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
@@ -151,8 +167,9 @@ final class Dispatcher {
         topic = present.get();
         try {
             boolean mayComeSoon = serve(context.requireQueue(group));
+            Optional<SegmentNotCachedException> miss = findMiss();
             members.stream()
-                    .filter(member -> !member.hasLeaseInFlight && !member.idle(topic, mayComeSoon))
+                    .filter(member -> !member.hasLeaseInFlight && !member.idle(topic, mayComeSoon, miss))
                     .toList()
                     .forEach(member -> removeNow(member, last -> {}));
         } catch (RuntimeException e) {
@@ -197,6 +214,9 @@ final class Dispatcher {
             context.state().backlog(group, topic, partition).ifPresent(backlog -> {
                 BacklogSummary summary = backlog.summary(now, retries);
                 Source source = sources.computeIfAbsent(partition, first -> new Source());
+                if (source.download != null && source.download.blocks(summary)) {
+                    return;
+                }
                 Offer offer = new Offer(
                         backlog.id(),
                         source,
@@ -205,6 +225,9 @@ final class Dispatcher {
                         fairShare(backlog.id(), summary));
                 boolean isBackingOff =
                         source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
+                if (offer.messages() == 0) {
+                    source.download = null;
+                }
                 if (!isBackingOff && context.memory().mayLease(summary) && (offer.messages() > 0 || summary.isDue())) {
                     offers.add(offer);
                 }
@@ -284,16 +307,20 @@ final class Dispatcher {
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             offer.source.isBusy = false;
+                            offer.source.download = null;
                             chosen.forEach(credit -> credit.member().hasLeaseInFlight = false);
                             if (failure == null) {
                                 for (int i = 0; i < demands.size(); i++) {
                                     deliver(
+                                            offer,
                                             chosen.get(i).member(),
                                             new LeasedBatch.Share(
                                                     offer.queue,
                                                     demands.get(i).lease().id(),
                                                     granted.get(i)));
                                 }
+                            } else if (Failures.cause(failure) instanceof SegmentNotCachedException miss) {
+                                awaitDownload(offer.source, miss, offer.backlogSummary, CompletableFuture.completedFuture(null));
                             } else {
                                 failed(
                                         offer,
@@ -307,25 +334,51 @@ final class Dispatcher {
 
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
+            backlog(offer.queue).ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
+                    .forEach(first -> context.records().requireDownloaded(first.content())));
             int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
             int wanted = context.memory().mayReadAhead()
                     ? offer.unread
                     : Math.min(offer.unread, Math.max(missing, StateMemory.OPEN_ASSURED));
             Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
                     topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
+            boolean hasOtherWork = offer.backlogSummary.ready() > 0 || offer.backlogSummary.isDue();
             return missing > 0 && wanted > 0
-                    ? context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, submit)
+                    ? context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, hasOtherWork, submit)
                     : submit.apply(Admission.NONE);
-        } catch (BrokerException e) {
+        } catch (BrokerException | SegmentNotCachedException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void deliver(Member member, LeasedBatch.Share share) {
-        if (members.contains(member)) {
-            member.leased(topic, withoutDamaged(share));
-        } else {
+    private Optional<Backlog> backlog(QueueId queue) {
+        return context.state().backlog(group, topic, queue.partition().partition());
+    }
+
+    /** Skips a partition until a download has ended and the messages that needed it are back in the queue. */
+    private void awaitDownload(
+            Source source, SegmentNotCachedException miss, BacklogSummary summary, CompletableFuture<?> released) {
+        CompletableFuture<Void> nextAttempt = CompletableFuture.allOf(DownloadWaits.untilNextAttempt(miss), released);
+        source.download = new AwaitedDownload(miss, summary, nextAttempt);
+        var unused = nextAttempt.whenComplete((done, failure) -> wake());
+    }
+
+    private void deliver(Offer offer, Member member, LeasedBatch.Share share) {
+        if (!members.contains(member)) {
             context.settleInBackground(topic, share.queue(), share.released());
+            return;
+        }
+        try {
+            // The check before the lease covered neither later shares nor messages whose delay has just ended.
+            if (!share.granted().isEmpty()) {
+                context.records().requireDownloaded(share.granted().get(0).content());
+            }
+            member.leased(topic, withoutDamaged(share));
+        } catch (SegmentNotCachedException miss) {
+            BacklogSummary summary = backlog(offer.queue)
+                    .map(backlog -> backlog.summary(context.now(), context.state().settings(group).retries()))
+                    .orElse(offer.backlogSummary);
+            awaitDownload(offer.source, miss, summary, context.settle(topic, offer.queue, share.released()));
         }
     }
 
@@ -367,8 +420,7 @@ final class Dispatcher {
      * a delivery attempt.
      */
     private void releaseUndelivered(QueueId queue, Set<Lease> leases) {
-        context.state()
-                .backlog(group, topic, queue.partition().partition())
+        backlog(queue)
                 .ifPresent(backlog -> context.settleInBackground(
                         topic,
                         queue,

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
@@ -58,22 +59,37 @@ final class Intake {
      * Reads up to {@code wanted} messages from the log, as many as the memory budget allows, and passes them to
      * {@code submit}. That function submits the command that adds them to the backlog. Their memory stays reserved
      * until the command completes.
+     * @param hasOtherWork whether the command is useful even without new messages
+     * @throws SegmentNotCachedException if the first message must be downloaded, unless there is other work
      */
     <R> CompletableFuture<R> admit(
             Topic topic,
             QueueId queue,
             BacklogSummary summary,
             int wanted,
+            boolean hasOtherWork,
             Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
         try {
             int count = claim.addMessages(summary, wanted);
-            Admission admission = read(topic, queue, summary.next(), count);
+            Admission admission = readAvailable(topic, queue, summary, count, hasOtherWork);
             claim.removeMessages(count - admission.arrivals().size());
             return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
         } catch (RuntimeException e) {
             claim.close();
             throw e;
+        }
+    }
+
+    private Admission readAvailable(
+            Topic topic, QueueId queue, BacklogSummary summary, int count, boolean hasOtherWork) {
+        try {
+            return read(topic, queue, summary.next(), count);
+        } catch (SegmentNotCachedException miss) {
+            if (!hasOtherWork) {
+                throw miss;
+            }
+            return Admission.NONE;
         }
     }
 
@@ -87,6 +103,11 @@ final class Intake {
             Optional<Stored> stored;
             try {
                 stored = records.find(place);
+            } catch (SegmentNotCachedException miss) {
+                if (offset == from) {
+                    throw miss;
+                }
+                break;
             } catch (BrokerException e) {
                 DamagedRecords.requireDamage(e);
                 arrivals.add(damagedArrival(place));

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -59,11 +60,11 @@ public final class KeptMessages {
                 Optional<QueuedRecord> message;
                 try {
                     message = read(first.getKey(), first.getValue());
-                } catch (BrokerException e) {
+                } catch (BrokerException | SegmentNotCachedException e) {
                     if (messages.isEmpty()) {
                         throw e;
                     }
-                    // Return the messages read so far. The request for the next page will report the error.
+                    // Return the messages read so far. The request for the next page will report the error or wait.
                     return new Page(topic, partition, start, log.end(), messages);
                 }
                 message.ifPresent(messages::add);

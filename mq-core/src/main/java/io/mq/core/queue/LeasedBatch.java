@@ -1,5 +1,7 @@
 package io.mq.core.queue;
 
+import java.util.function.Function;
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.SettleCommand.MessageSettlement;
@@ -62,10 +64,10 @@ public final class LeasedBatch {
 
     /**
      * Reads the messages, omitting those that the group's filter rejects at this delivery attempt. If the read fails,
-     * all messages are released.
+     * all messages are released. Messages that would have to wait for a download are released and omitted.
      */
     public CompletableFuture<List<LeasedMessage>> open() {
-        return context.read(this::read).whenComplete((messages, failure) -> {
+        return context.read(this::read).thenCompose(Function.identity()).whenComplete((messages, failure) -> {
             if (failure != null) {
                 release();
             }
@@ -77,18 +79,21 @@ public final class LeasedBatch {
         shares.forEach(share -> context.settleInBackground(topic, share.queue, share.released()));
     }
 
-    private List<LeasedMessage> read() {
+    private CompletableFuture<List<LeasedMessage>> read() {
         permissionCheck.run();
         List<LeasedMessage> messages = new ArrayList<>();
-        shares.forEach(share -> read(share, messages));
+        CompletableFuture<?>[] releases =
+                shares.stream().map(share -> read(share, messages)).toArray(CompletableFuture[]::new);
         if (!messages.isEmpty()) {
             long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
             context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
         }
-        return messages;
+        // Wait for the releases, or the consumer's next receive call could find the queue empty.
+        return CompletableFuture.allOf(releases).handle((released, failure) -> messages);
     }
 
-    private void read(Share share, List<LeasedMessage> messages) {
+    /** Returns a future that completes when the messages that need a download are back in the queue. */
+    private CompletableFuture<?> read(Share share, List<LeasedMessage> messages) {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
         List<MessageSettlement> dropped = new ArrayList<>();
@@ -106,6 +111,10 @@ public final class LeasedBatch {
                 record = context.records()
                         .content(topic, each.content())
                         .or(() -> readMoved(share.queue, each.offset()));
+            } catch (SegmentNotCachedException miss) {
+                // Release the later messages too, because they may have the same key.
+                dropped.addAll(share.released().subList(share.granted.indexOf(each), share.granted.size()));
+                return context.settle(topic, share.queue, dropped);
             } catch (BrokerException e) {
                 DamagedRecords.requireDamage(e);
                 dropped.add(DamageReport.park(each.offset(), share.leaseId));
@@ -130,6 +139,7 @@ public final class LeasedBatch {
             }
         }
         context.settleInBackground(topic, share.queue, dropped);
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */

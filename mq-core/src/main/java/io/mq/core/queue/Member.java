@@ -1,5 +1,7 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
+import java.util.Optional;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
@@ -49,9 +51,10 @@ abstract class Member {
      * Called when the dispatcher has nothing to lease to this member at the moment.
      *
      * @param mayComeSoon true if a partition has messages, but must first complete its current lease command
+     * @param miss present if a partition has messages that must first be downloaded from tiered storage
      * @return true to keep waiting, false to be removed from the dispatcher
      */
-    abstract boolean idle(Topic topic, boolean mayComeSoon);
+    abstract boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss);
 
     abstract void end(Topic topic, BrokerException reason);
 

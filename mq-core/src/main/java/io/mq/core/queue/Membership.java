@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
@@ -173,7 +174,7 @@ public final class Membership extends Member {
     }
 
     @Override
-    boolean idle(Topic topic, boolean mayComeSoon) {
+    boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss) {
         return true;
     }
 

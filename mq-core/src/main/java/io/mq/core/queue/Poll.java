@@ -1,5 +1,8 @@
 package io.mq.core.queue;
 
+import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.util.Optional;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
@@ -19,7 +22,7 @@ final class Poll extends Member {
      */
     private static final int LEASES_MAX = 32;
 
-    /** How long a call may exceed its requested wait time while a partition is busy with another lease command. */
+    /** How long a call may exceed its requested wait time for another lease command or a download. */
     static final Duration EXTRA_WAIT_MAX = Duration.ofSeconds(2);
 
     private final CompletableFuture<LeasedBatch> answer;
@@ -78,11 +81,13 @@ final class Poll extends Member {
     }
 
     @Override
-    boolean idle(Topic topic, boolean mayComeSoon) {
-        if (shares.isEmpty() && !answer.isDone() && overdueNanos() < (mayComeSoon ? EXTRA_WAIT_MAX.toNanos() : 0)) {
+    boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss) {
+        long extraNanos = mayComeSoon || miss.isPresent() ? EXTRA_WAIT_MAX.toNanos() : 0;
+        if (shares.isEmpty() && !answer.isDone() && overdueNanos() < extraNanos) {
             return true;
         }
-        end(topic, failure);
+        // After a miss, an empty response would wrongly say that no message is ready.
+        end(topic, miss.map(DownloadWaits::errorOf).orElse(failure));
         return false;
     }
 

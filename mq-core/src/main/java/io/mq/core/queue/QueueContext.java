@@ -1,5 +1,7 @@
 package io.mq.core.queue;
 
+import io.mq.core.delivery.DownloadWaits;
+import java.util.function.IntSupplier;
 import io.mq.core.command.Command;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.SettleCommand;
@@ -58,19 +60,28 @@ record QueueContext(
         return delivery.clock().millis();
     }
 
+    DownloadWaits downloads() {
+        return delivery.downloads();
+    }
+
     /** Runs a task on a thread that may block on the disk. */
     <T> CompletableFuture<T> read(Supplier<T> reading) {
         return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
     }
 
     /**
-     * Like {@link #read}, but retries the task if a record that it needs is not on this node yet. This can happen
-     * because a backlog may refer to a new dead letter or copy shortly before that record is readable. The task must
-     * have no side effects.
+     * Like {@link #read}, but retries the task if a record that it needs is not on this node yet. The record may be in
+     * tiered storage, or a backlog may refer to a new dead letter or copy shortly before that record is readable. The
+     * task must have no side effects.
      */
     <T> CompletableFuture<T> query(Supplier<T> reading) {
+        return query(reading, () -> 0);
+    }
+
+    /** Like {@link #query(Supplier)}, for a task that continues where its last attempt stopped. */
+    <T> CompletableFuture<T> query(Supplier<T> reading, IntSupplier progress) {
         return Attempts.of(
-                () -> read(reading),
+                () -> downloads().retry(() -> read(reading), progress),
                 failure -> failure instanceof BrokerException refusal && refusal.reason() == Reason.NOT_LEADER,
                 Failures::cause);
     }
@@ -92,6 +103,11 @@ record QueueContext(
                             }
                         },
                         delivery::execute);
+    }
+
+    /** Like {@link #readAndSubmit}, but repeats the task after a cache miss. Holds no memory during the download. */
+    <T> CompletableFuture<T> downloadAndSubmit(Supplier<CompletableFuture<T>> work) {
+        return downloads().retry(() -> readAndSubmit(work));
     }
 
     CompletableFuture<List<Optional<DeliveryState>>> settle(

@@ -1,5 +1,7 @@
 package io.mq.core.queue;
 
+import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.storage.SegmentLog;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
@@ -69,7 +71,7 @@ public final class QueueMaintenance {
                     Optional<Backlog> backlog = state.storedBacklog(group, topic, partition);
                     if (backlog.isEmpty()
                             && firstReads < FIRST_READS_MAX
-                            && wantsFirstRead(group, topic.partition(partition))) {
+                            && wantsFirstRead(group, topic, topic.partition(partition))) {
                         firstReads++;
                         backlog = state.backlog(group, topic, partition);
                     }
@@ -92,13 +94,13 @@ public final class QueueMaintenance {
                                 () -> new DueMessages(context, topic, partition).publish())));
     }
 
-    private boolean wantsFirstRead(String group, PartitionId partition) {
+    private boolean wantsFirstRead(String group, Topic topic, PartitionId partition) {
         return context.memory().mayReadAhead()
                 && context.state()
                         .offset(group, partition)
                         .flatMap(begin -> context.state()
                                 .log(partition)
-                                .filter(log -> Math.max(begin.offset(), log.start()) < log.end()))
+                                .filter(log -> isWorthReading(topic, log, Math.max(begin.offset(), log.start()))))
                         .isPresent();
     }
 
@@ -121,29 +123,40 @@ public final class QueueMaintenance {
         QueueId queue = backlog.id();
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         BacklogSummary summary = backlog.summary(context.now(), retries);
-        if (summary.isDue() || readAhead(queue, summary) > 0) {
+        if (summary.isDue() || readAhead(topic, queue, summary) > 0) {
             tasks.start("maintenance", queue, () -> advance(topic, backlog, retries));
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
-            tasks.start("dead-lettering", queue, () -> copier.writeDeadLetters(topic, backlog));
+            tasks.start("dead-lettering", queue, () -> context.downloads().retry(() -> copier.writeDeadLetters(topic, backlog)));
         }
         if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
             LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.circuitOpen(topic, queue));
         }
     }
 
-    private int readAhead(QueueId queue, BacklogSummary summary) {
-        return !context.memory().mayReadAhead()
-                ? 0
-                : Math.max(
-                        0,
-                        Math.min(READ_AHEAD - summary.ready(), context.intake().capacity(queue, summary)));
+    private int readAhead(Topic topic, QueueId queue, BacklogSummary summary) {
+        int wanted = Math.min(READ_AHEAD - summary.ready(), context.intake().capacity(queue, summary));
+        if (wanted <= 0 || !context.memory().mayReadAhead()) {
+            return 0;
+        }
+        Optional<SegmentLog> log = context.state().log(queue.partition());
+        return log.isPresent() && isWorthReading(topic, log.get(), summary.next()) ? wanted : 0;
+    }
+
+    /**
+     * Statistics alone do not justify a download. With {@code keep_unsettled}, however, retention waits until the queue
+     * has passed its expired and filtered messages.
+     */
+    private static boolean isWorthReading(Topic topic, SegmentLog log, long offset) {
+        return offset < log.end()
+                && (topic.config().lifetime().keepUnsettled().orElse(false)
+                        || DownloadWaits.findEvicted(log, offset).isEmpty());
     }
 
     private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
         QueueId queue = backlog.id();
         BacklogSummary summary = backlog.summary(context.now(), retries);
-        int wanted = readAhead(queue, summary);
+        int wanted = readAhead(topic, queue, summary);
         if (wanted == 0 && !summary.isDue()) {
             // The memory budget for queue state was used up while this task waited. Submit nothing, because even an
             // empty command would create a backlog, which needs memory.
@@ -155,6 +168,7 @@ public final class QueueMaintenance {
                         queue,
                         summary,
                         wanted,
+                        summary.isDue(),
                         admission -> context.submit(
                                 topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())))
                 .thenApply(none -> false);

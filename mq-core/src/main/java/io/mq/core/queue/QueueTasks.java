@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import java.lang.System.Logger;
@@ -43,13 +44,17 @@ final class QueueTasks {
         }
     }
 
+    private static boolean isExpected(Throwable failure) {
+        return failure instanceof BrokerException || failure instanceof SegmentNotCachedException;
+    }
+
     private void run(TaskKey task, Supplier<CompletableFuture<Boolean>> step) {
         var unused = context.readAndSubmit(step).whenComplete((hasMore, failure) -> {
             if (failure != null) {
                 // Log expected failures at debug level: the health check already reports a full disk, corruption or a
                 // missing leader.
                 LOG.log(
-                        Failures.cause(failure) instanceof BrokerException ? Level.DEBUG : Level.WARNING,
+                        isExpected(Failures.cause(failure)) ? Level.DEBUG : Level.WARNING,
                         () -> "The %s of %s failed and will be retried".formatted(task.name, task.subject),
                         failure);
                 AFTER_BACKOFF.execute(() -> running.remove(task));

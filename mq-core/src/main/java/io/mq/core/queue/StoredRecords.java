@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -89,6 +90,7 @@ final class StoredRecords {
      *
      * @throws BrokerException if this node cannot read the record now, although another node or a retry might; see
      *     {@link DamagedRecords#requireDamage}
+     * @throws SegmentNotCachedException if the record must be downloaded from tiered storage first
      */
     Optional<Stored> find(Place place) {
         // ReadPool.admit may block until memory is free. Look the cached batch up again afterwards instead of keeping
@@ -96,6 +98,18 @@ final class StoredRecords {
         ReadPool.admit(findCached(place).map(Batch::uncompressedSize).orElse(0));
         Optional<Batch> batch = findCached(place).or(() -> read(place));
         return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
+    }
+
+    /** Throws {@link SegmentNotCachedException} if a record must be downloaded. Reads only tiered records. */
+    void requireDownloaded(Place place) {
+        if (state.log(place.log()).flatMap(log -> log.tier().find(place.offset())).isEmpty()) {
+            return;
+        }
+        try {
+            var unused = find(place);
+        } catch (BrokerException e) {
+            // The read that delivers the record handles this error.
+        }
     }
 
     /** Reads the record of a queued message. If the record is a dead letter, the dead-letter headers are removed. */
@@ -125,6 +139,9 @@ final class StoredRecords {
         }
         try {
             var unused = find(place);
+            return false;
+        } catch (SegmentNotCachedException miss) {
+            // The damaged local copy has been evicted, and the tiered one was verified.
             return false;
         } catch (BrokerException e) {
             return damaged.findRecent(place).isPresent();

@@ -1,5 +1,10 @@
 package io.mq.core.queue;
 
+import io.mq.core.storage.SegmentNotCachedException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.function.Supplier;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
@@ -110,15 +115,21 @@ public final class Triage {
 
     private CompletableFuture<List<MessagePlace>> selectAmong(
             List<MessagePlace> named, DeliveryState state, FailureFilter filter) {
+        List<MessagePlace> selected = new ArrayList<>();
         return context.upToDate(group, topic)
-                .thenCompose(found -> context.query(() -> named.stream()
-                        .distinct()
-                        .filter(place -> find(found, place)
-                                .filter(item -> item.status().deliveryState() == state)
-                                .filter(item -> filter.admits(
-                                        item, () -> context.records().reasonOf(item)))
-                                .isPresent())
-                        .toList()));
+                .thenCompose(found -> {
+                    Deque<MessagePlace> rest = new ArrayDeque<>(new LinkedHashSet<>(named));
+                    Supplier<List<MessagePlace>> selectRest = () -> {
+                        for (; !rest.isEmpty(); rest.remove()) {
+                            find(found, rest.element())
+                                    .filter(item -> item.status().deliveryState() == state)
+                                    .filter(item -> filter.admits(item, () -> context.records().reasonOf(item)))
+                                    .ifPresent(item -> selected.add(rest.element()));
+                        }
+                        return selected;
+                    };
+                    return context.query(selectRest, rest::size);
+                });
     }
 
     private Optional<Item> find(Topic found, MessagePlace place) {
@@ -139,9 +150,19 @@ public final class Triage {
 
     private CompletableFuture<Void> visit(
             Backlog backlog, DeliveryState state, long fromOffset, BiConsumer<Backlog, Item> visitor) {
-        return context.readAndSubmit(() -> {
+        return context.downloadAndSubmit(() -> {
             List<Item> items = Browser.items(backlog, state, fromOffset, STEP_MESSAGES);
-            items.forEach(item -> visitor.accept(backlog, item));
+            for (Item item : items) {
+                try {
+                    visitor.accept(backlog, item);
+                } catch (SegmentNotCachedException miss) {
+                    if (item.offset() == fromOffset) {
+                        throw miss;
+                    }
+                    // Start a new step here, because repeating this one would visit the earlier messages twice.
+                    return visit(backlog, state, item.offset(), visitor);
+                }
+            }
             return items.size() < STEP_MESSAGES
                     ? CompletableFuture.completedFuture(null)
                     : visit(backlog, state, items.get(items.size() - 1).offset() + 1, visitor);

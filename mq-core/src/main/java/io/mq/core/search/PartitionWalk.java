@@ -1,5 +1,7 @@
 package io.mq.core.search;
 
+import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.message.TieredSegment;
 import io.mq.batch.RecordBatch;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.message.PartitionId;
@@ -38,6 +40,11 @@ final class PartitionWalk {
     private long stride = FIRST_STRIDE;
     private long rank;
 
+    /** The last tiered segment that was found in the cache, so that its append times are exact; otherwise null. */
+    private TieredSegment confirmed;
+
+    private boolean isRankedBySegment;
+
     PartitionWalk(
             PartitionId partition,
             SegmentLog log,
@@ -74,6 +81,13 @@ final class PartitionWalk {
         if (rest.size() == 0) {
             return false;
         }
+        Optional<TieredSegment> unknown = evictedSegment().filter(segment -> !segment.equals(confirmed));
+        isRankedBySegment = unknown.isPresent();
+        if (isRankedBySegment) {
+            // Use the best rank in the segment, so that it is downloaded no later than its first message is due.
+            rank = isBackward ? -unknown.get().maxTimeMillis() : unknown.get().firstTimeMillis();
+            return true;
+        }
         OptionalLong time = batches.isEmpty()
                 ? log.findAppendTime(nextOffset())
                 : OptionalLong.of(batches.element().appendTimeMillis());
@@ -81,6 +95,29 @@ final class PartitionWalk {
         // out whether it is damaged or deleted.
         rank = time.isEmpty() ? Long.MIN_VALUE : (isBackward ? -1 : 1) * time.getAsLong();
         return true;
+    }
+
+    /** Returns the segment of the next message, if it must be read through the segment cache. */
+    Optional<TieredSegment> evictedSegment() {
+        return rest.size() == 0 ? Optional.empty() : DownloadWaits.findEvicted(log, nextOffset());
+    }
+
+    boolean isRankedBySegment() {
+        return isRankedBySegment;
+    }
+
+    /** Makes sure that the next message's segment is cached, so that {@link #tryRank} can rank single batches. */
+    void confirmSegment() throws IOException {
+        try {
+            var unused = log.read(new LogCursor(nextOffset()), 1);
+            confirmed = evictedSegment().orElse(null);
+        } catch (OffsetOutOfRangeException e) {
+            skipDeleted(e);
+        }
+    }
+
+    private void skipDeleted(OffsetOutOfRangeException e) {
+        rest = new Range(Math.max(rest.from(), e.start()), Math.min(rest.to(), e.end()));
     }
 
     private long nextOffset() {
@@ -105,7 +142,7 @@ final class PartitionWalk {
             }
             return Optional.of(batches.remove());
         } catch (OffsetOutOfRangeException e) {
-            rest = new Range(Math.max(rest.from(), e.start()), Math.min(rest.to(), e.end()));
+            skipDeleted(e);
             return Optional.empty();
         }
     }
@@ -130,7 +167,12 @@ final class PartitionWalk {
         if (piece.isPresent()) {
             return piece.get();
         }
-        long from = Math.max(rest.from(), rest.to() - stride);
+        // Do not step back into an earlier tiered segment, which the search may never need.
+        long floor = log.tier()
+                .find(nextOffset())
+                .map(TieredSegment::baseOffset)
+                .orElseGet(() -> Math.min(log.tier().end(), nextOffset()));
+        long from = Math.max(Math.max(rest.from(), floor), rest.to() - stride);
         LogSlice slice = log.read(new LogCursor(from), readBytes);
         while (slice.nextOffset() < rest.to()) {
             from = Math.max(slice.nextOffset(), from + (rest.to() - from) / 2);

@@ -1,5 +1,6 @@
 package io.mq.core.search;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
@@ -50,17 +51,22 @@ final class Scan {
     private final DeliveryContext context;
     private final Topic topic;
     private final Query query;
+    private final CacheUse cache;
     private final List<Findings.Hit> hits = new ArrayList<>();
     private long scanned;
     private long scannedBytes;
     private long foundBytes;
     private long spentNanos;
 
-    Scan(StateView state, DeliveryContext context, Topic topic, Query query) {
+    /** The cache miss that has ended this scan, or null. */
+    private SegmentNotCachedException miss;
+
+    Scan(StateView state, DeliveryContext context, Topic topic, Query query, CacheUse cache) {
         this.state = state;
         this.context = context;
         this.topic = topic;
         this.query = query;
+        this.cache = cache;
     }
 
     List<Findings.Hit> hits() {
@@ -71,8 +77,15 @@ final class Scan {
         return scanned;
     }
 
+    /** Throws the cache miss that has ended this scan, if any, so that the request is repeated after the download. */
+    void rethrowMiss() {
+        if (miss != null) {
+            throw miss;
+        }
+    }
+
     boolean isOverBudget() {
-        return scannedBytes >= SCANNED_BYTES_MAX || spentNanos >= TIME_MAX.toNanos();
+        return miss != null || scannedBytes >= SCANNED_BYTES_MAX || spentNanos >= TIME_MAX.toNanos();
     }
 
     private boolean isFull() {
@@ -81,7 +94,7 @@ final class Scan {
 
     /**
      * Scans from the cursor until a limit is reached, and returns a cursor for the remainder. A new scan always
-     * examines at least one batch, if there is any.
+     * examines at least one batch, if there is any and it needs no download.
      */
     Cursor advance(Cursor cursor) {
         long beginNanos = context.nanoClock().getAsLong() - spentNanos;
@@ -93,10 +106,19 @@ final class Scan {
         PriorityQueue<PartitionWalk> turns = new PriorityQueue<>(
                 Comparator.comparingLong(PartitionWalk::rank).thenComparing(PartitionWalk::partition));
         walks.stream().filter(PartitionWalk::tryRank).forEach(turns::add);
+        boolean mergesSegments = cache.fits(
+                walks.stream().flatMap(walk -> walk.evictedSegment().stream()).toList());
         while (!turns.isEmpty() && !isFull() && !isOverBudget()) {
             PartitionWalk walk = turns.remove();
             try {
-                walk.takeBatch().ifPresent(batch -> examine(walk, batch, deliveryFilter));
+                if (mergesSegments && walk.isRankedBySegment()) {
+                    walk.confirmSegment();
+                } else {
+                    walk.takeBatch().ifPresent(batch -> examine(walk, batch, deliveryFilter));
+                }
+            } catch (SegmentNotCachedException e) {
+                miss = e;
+                walk.evictedSegment().ifPresent(cache::recordMiss);
             } catch (IOException e) {
                 throw context.unreadable(e);
             }

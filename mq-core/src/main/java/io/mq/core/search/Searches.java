@@ -1,5 +1,8 @@
 package io.mq.core.search;
 
+import io.mq.core.error.Failures;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -41,11 +44,15 @@ public final class Searches {
     /** The interval at which a tail polls the log ends. Notifying tails instead would add a cost to every append. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** The most downloads for the recent messages of a tail. Each download restarts the scan and delays the tail. */
+    private static final int RECENT_DOWNLOADS_MAX = 16;
+
     private final StateView state;
     private final DeliveryContext context;
     private final Supplier<CompletableFuture<Void>> caughtUp;
     private final Executor searching;
     private final ScheduledExecutorService tailing;
+    private final long segmentCacheBytes;
     private final Semaphore searchPermits = new Semaphore(SEARCHES_MAX);
     private final Semaphore tailPermits = new Semaphore(TAILS_MAX);
     private volatile boolean isDraining;
@@ -56,12 +63,14 @@ public final class Searches {
             DeliveryContext context,
             Supplier<CompletableFuture<Void>> caughtUp,
             Executor searching,
-            ScheduledExecutorService tailing) {
+            ScheduledExecutorService tailing,
+            long segmentCacheBytes) {
         this.state = state;
         this.context = context;
         this.caughtUp = caughtUp;
         this.searching = searching;
         this.tailing = tailing;
+        this.segmentCacheBytes = segmentCacheBytes;
     }
 
     /**
@@ -69,12 +78,17 @@ public final class Searches {
      * requested. A page can be empty although the search is not finished, so continue until a response has no cursor.
      */
     public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {
-        return admit(searchPermits, searching, query, topic -> {
-            Scan scan = new Scan(state, context, topic, query);
+        CacheUse cache = new CacheUse(segmentCacheBytes);
+        List<Range> ranges = new ArrayList<>();
+        return run(searchPermits, searching, query, () -> ranges.size() + cache.missedSegments(), topic -> {
+            Scan scan = new Scan(state, context, topic, query, cache);
             Cursor rest = scan.advance(
                     query.cursor().isEmpty()
-                            ? begin(topic, window, direction)
+                            ? begin(topic, partition -> query.covers(partition) ? window : Window.ALL, direction, ranges)
                             : Cursor.parse(query.cursor(), topic, direction));
+            if (scan.scanned() == 0) {
+                scan.rethrowMiss();
+            }
             return CompletableFuture.completedFuture(new Findings(
                     scan.hits(),
                     scan.scanned(),
@@ -92,29 +106,43 @@ public final class Searches {
      */
     public CompletableFuture<Findings> tail(Query query, int last, Duration wait) {
         if (last > 0 && query.cursor().isEmpty()) {
-            return admit(
-                    searchPermits,
-                    searching,
-                    query,
-                    topic -> CompletableFuture.completedFuture(newest(topic, query.limitedTo(last))));
+            // A tail must start even while the store is down. It then reports the tiered messages as unsearched.
+            return newest(query.limitedTo(last), RECENT_DOWNLOADS_MAX)
+                    .exceptionallyCompose(failure ->
+                            Failures.cause(failure) instanceof BrokerException e && e.reason() == Reason.STORE_UNAVAILABLE
+                                    ? newest(query.limitedTo(last), 0)
+                                    : CompletableFuture.failedFuture(failure));
         }
         long deadlineNanos = context.nanoClock().getAsLong() + wait.toNanos();
-        return admit(
-                tailPermits,
-                tailing,
-                query,
-                topic -> follow(
-                        topic,
-                        new Scan(state, context, topic, query),
-                        query.cursor().isEmpty()
-                                ? begin(topic, Window.ALL, Direction.OLDEST).beyond()
-                                : Cursor.parse(query.cursor(), topic, Direction.OLDEST),
-                        deadlineNanos));
+        CacheUse cache = new CacheUse(segmentCacheBytes);
+        return run(tailPermits, tailing, query, cache::missedSegments, topic -> {
+            Scan scan = new Scan(state, context, topic, query, cache);
+            if (query.cursor().isEmpty()) {
+                return follow(topic, scan, everything(topic).beyond(), deadlineNanos);
+            }
+            return follow(topic, scan, Cursor.parse(query.cursor(), topic, Direction.OLDEST), deadlineNanos)
+                    .thenApply(findings -> {
+                        if (scan.scanned() == 0) {
+                            scan.rethrowMiss();
+                        }
+                        return findings;
+                    });
+        });
     }
 
     /** Rejects new requests, and makes the tail requests that are waiting for messages return early. */
     public void drain() {
         isDraining = true;
+    }
+
+    /** Runs a request. It holds no permit during a download, so that a slow store does not lock out other requests. */
+    private CompletableFuture<Findings> run(
+            Semaphore permits,
+            Executor executor,
+            Query query,
+            IntSupplier progress,
+            Function<Topic, CompletableFuture<Findings>> work) {
+        return context.downloads().retry(() -> admit(permits, executor, query, work), progress);
     }
 
     private CompletableFuture<Findings> admit(
@@ -143,11 +171,15 @@ public final class Searches {
         return topic;
     }
 
-    private Cursor begin(Topic topic, Window window, Direction direction) {
-        List<Range> ranges = new ArrayList<>();
+    private Cursor everything(Topic topic) {
+        return begin(topic, partition -> Window.ALL, Direction.NEWEST, new ArrayList<>());
+    }
+
+    /** @param ranges the ranges that were found before a cache miss; this method adds the rest */
+    private Cursor begin(Topic topic, IntFunction<Window> windows, Direction direction, List<Range> ranges) {
         try {
-            for (int partition = 0; partition < topic.partitions(); partition++) {
-                ranges.add(window.in(state.requireLog(topic, topic.partition(partition))));
+            for (int partition = ranges.size(); partition < topic.partitions(); partition++) {
+                ranges.add(windows.apply(partition).in(state.requireLog(topic, topic.partition(partition))));
             }
         } catch (IOException e) {
             throw context.unreadable(e);
@@ -155,10 +187,24 @@ public final class Searches {
         return new Cursor(topic.id(), direction, ranges);
     }
 
-    private Findings newest(Topic topic, Query query) {
-        Cursor stored = begin(topic, Window.ALL, Direction.NEWEST);
-        Scan scan = new Scan(state, context, topic, query);
+    private CompletableFuture<Findings> newest(Query query, int downloadsMax) {
+        CacheUse cache = new CacheUse(segmentCacheBytes);
+        return run(
+                searchPermits,
+                searching,
+                query,
+                () -> 0,
+                topic -> CompletableFuture.completedFuture(newest(topic, query, cache, downloadsMax)));
+    }
+
+    private Findings newest(Topic topic, Query query, CacheUse cache, int downloadsMax) {
+        Cursor stored = everything(topic);
+        Scan scan = new Scan(state, context, topic, query, cache);
+        boolean mayWait = !cache.isThrashing() && cache.missedSegments() < downloadsMax;
         Cursor older = scan.advance(stored);
+        if (mayWait) {
+            scan.rethrowMiss();
+        }
         List<Findings.Hit> hits = new ArrayList<>(scan.hits());
         Collections.reverse(hits);
         long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;

@@ -1,5 +1,6 @@
 package io.mq.core.broker.fetch;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -38,7 +39,8 @@ import java.util.function.LongPredicate;
 
 /**
  * Fetches messages for callers that have no subscription. A fetch skips any number of expired messages, so an empty
- * result always means that the fetch reached the end of the partition.
+ * result always means that the fetch reached the end of the partition. For the same reason, a fetch waits for the
+ * download of a tiered segment regardless of its wait time.
  *
  * <p>The methods return futures. Disk reads run on the delivery threads, which are never interrupted.
  *
@@ -156,10 +158,11 @@ public final class MessageFetcher {
                         bytes -> true));
     }
 
-    /** Ends all long polls. From now on, every fetch returns the available messages without waiting. */
+    /** Ends all long polls and all waits for downloads. From now on, no fetch waits. */
     public void drain() {
         isDraining = true;
         waiting.forEach(growth -> growth.complete(null));
+        context.downloads().drain();
     }
 
     private interface LogRead<T> {
@@ -202,7 +205,8 @@ public final class MessageFetcher {
                 : after.thenCompose(done -> awaitAppend(
                         call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
         Executor fairExecutor = task -> context.execute(backlog(call.partition(), offset), task);
-        var unused = ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), fairExecutor)
+        var unused = context.downloads()
+                .retry(() -> ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), fairExecutor))
                 .exceptionally(failure -> {
                     call.answer().completeExceptionally(failure);
                     return null;
@@ -287,6 +291,10 @@ public final class MessageFetcher {
             if (e.reason() != Reason.BROKER_BUSY || messages.isEmpty()) {
                 throw e;
             }
+        } catch (SegmentNotCachedException miss) {
+            if (messages.isEmpty()) {
+                throw miss;
+            }
         } catch (CorruptFileException e) {
             if (messages.isEmpty()) {
                 throw context.unreadable(e).atOffsets(offset, log.endOfDamage(offset));
@@ -296,8 +304,8 @@ public final class MessageFetcher {
                 var unused = memory.test(0);
             }
         }
-        // The read hit the memory limit or corrupt data after some messages were read. Return those messages instead of
-        // the error. The client's next fetch starts at the offset that failed.
+        // The read hit the memory limit, a cache miss or corrupt data after some messages were read. Return those
+        // messages instead of the error. The client's next fetch starts at the offset that failed.
         return new Step<>(
                 new Fetched(topic, id, log.start(), log.end(), messages),
                 messages.get(messages.size() - 1).offset() + 1);

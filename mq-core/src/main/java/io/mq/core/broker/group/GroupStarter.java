@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import java.util.function.Supplier;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.CommitOffsetCommand;
@@ -46,10 +47,12 @@ public final class GroupStarter implements GroupStarts {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, start);
         // Call the sequencer on another thread to avoid a deadlock. The sequencer may block until a concurrent offset
         // commit has been submitted, and that commit may need a lock that the current thread holds.
-        return CompletableFuture.completedFuture(null)
+        Supplier<CompletableFuture<Void>> attempt = () -> CompletableFuture.completedFuture(null)
                 .thenComposeAsync(
                         ignored -> sequencer.change(group, () -> begin(group, topic, offsets, onStored)),
                         context::execute);
+        // Wait for downloads outside the sequencer, where they do not delay the group's commits in other topics.
+        return context.downloads().retry(attempt, offsets::resolvedCount);
     }
 
     private CompletableFuture<Void> begin(

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import java.util.function.Supplier;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.SeekCommand;
@@ -59,7 +60,7 @@ final class Seeker {
         List<PartitionId> partitions = partitions(topic, request.partition());
         requireSinglePartitionForOffset(request, partitions.size());
         return shards.caughtUp()
-                .thenApplyAsync(done -> resolve(topic, partitions, request.to()), context::execute)
+                .thenCompose(done -> resolve(topic, partitions, request.to()))
                 .thenCompose(targets -> request.isDryRun()
                         ? CompletableFuture.completedFuture(preview(request.group(), targets))
                         : submit(request.group(), topic, targets));
@@ -83,12 +84,16 @@ final class Seeker {
         }
     }
 
-    private List<Target> resolve(Topic topic, List<PartitionId> partitions, StartPosition to) {
+    private CompletableFuture<List<Target>> resolve(Topic topic, List<PartitionId> partitions, StartPosition to) {
         List<Target> targets = new ArrayList<>();
-        for (PartitionId partition : partitions) {
-            targets.add(new Target(partition, resolve(state.requireLog(topic, partition), to)));
-        }
-        return targets;
+        Supplier<List<Target>> resolveRest = () -> {
+            for (PartitionId partition : partitions.subList(targets.size(), partitions.size())) {
+                targets.add(new Target(partition, resolve(state.requireLog(topic, partition), to)));
+            }
+            return targets;
+        };
+        return context.downloads()
+                .retry(() -> CompletableFuture.supplyAsync(resolveRest, context::execute), targets::size);
     }
 
     private long resolve(SegmentLog log, StartPosition to) {
