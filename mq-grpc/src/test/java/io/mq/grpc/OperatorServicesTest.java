@@ -1,7 +1,10 @@
 package io.mq.grpc;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
@@ -64,6 +67,21 @@ class OperatorServicesTest {
                         DrainNodeRequest.newBuilder().setNodeId("n1").build()))
                 .hasCode(Code.FAILED_PRECONDITION)
                 .hasReason(Reason.NO_CLUSTER);
+    }
+
+    @Test
+    void clusterDescriptionHasTheHistoryId(@TempDir Path store) throws Exception {
+        ServerFixture withStore = ServerFixture.with("mq.store.url=file:" + store);
+        withStore.beforeEach(null);
+        try {
+            withStore.broker().snapshots().create(false);
+            AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(withStore.channel());
+
+            await().untilAsserted(() -> assertThat(admin.describeCluster(DescribeClusterRequest.getDefaultInstance()).getHistoryId())
+                    .matches("[0-9a-f]{12}"));
+        } finally {
+            withStore.afterEach(null);
+        }
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.mq.grpc.service;
 
+import io.mq.core.session.Session;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.access.Permission;
@@ -103,35 +106,41 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> auth.currentSession().describeCluster(), ClusterMessages::toProto);
+        sendCluster(caller, Session::describeCluster);
     }
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> auth.currentSession().drainNode(request.getNodeId()), ClusterMessages::toProto);
+        sendCluster(caller, session -> session.drainNode(request.getNodeId()));
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> auth.currentSession().resumeNode(request.getNodeId()), ClusterMessages::toProto);
+        sendCluster(caller, session -> session.resumeNode(request.getNodeId()));
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> auth.currentSession().removeNode(request.getNodeId()), ClusterMessages::toProto);
+        sendCluster(caller, session -> session.removeNode(request.getNodeId()));
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(
-                caller,
-                () -> auth.currentSession().transferLeader(request.getShard(), request.getNodeId()),
-                ClusterMessages::toProto);
+        sendCluster(caller, session -> session.transferLeader(request.getShard(), request.getNodeId()));
     }
 
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
-        responses.send(caller, () -> auth.currentSession().finishUpgrade(), ClusterMessages::toProto);
+        sendCluster(caller, Session::finishUpgrade);
+    }
+
+    private void sendCluster(
+            StreamObserver<ClusterDescription> caller,
+            Function<Session, CompletableFuture<io.mq.core.cluster.ClusterDescription>> operation) {
+        responses.send(caller, () -> {
+            Session session = auth.currentSession();
+            return operation.apply(session).thenApplyAsync(cluster -> ClusterMessages.toProto(cluster, session.historyId()), responses.loop());
+        });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mq.grpc.wire;
 
+import java.util.Optional;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.proto.ClusterNode;
 import io.mq.proto.ClusterShard;
@@ -10,9 +11,10 @@ public final class ClusterMessages {
 
     private ClusterMessages() {}
 
-    public static io.mq.proto.ClusterDescription toProto(ClusterDescription cluster) {
+    public static io.mq.proto.ClusterDescription toProto(ClusterDescription cluster, Optional<String> historyId) {
         io.mq.proto.ClusterDescription.Builder message = io.mq.proto.ClusterDescription.newBuilder()
                 .setClusterId(cluster.clusterId().orElse(""))
+                .setHistoryId(historyId.orElse(""))
                 .setCoordinator(cluster.coordinator().orElse(""))
                 .setFeatureLevel(cluster.featureLevel())
                 .setFeatureLevelKnown(cluster.featureLevelKnown());
