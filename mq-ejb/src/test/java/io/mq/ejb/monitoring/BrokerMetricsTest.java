@@ -52,18 +52,23 @@ class BrokerMetricsTest {
     @TempDir
     private Path directory;
 
-    private final BrokerMetrics metrics = new BrokerMetrics();
+    private BrokerMetrics metrics;
     private Broker broker;
 
     @BeforeEach
-    void open(@TempDir Path store) {
-        Map<String, String> settings = Map.of(
-                "mq.data-dir", directory.resolve("data").toString(),
-                "mq.store.url", "file:" + store,
+    void open() {
+        open("data", Map.of());
+    }
+
+    private void open(String name, Map<String, String> more) {
+        metrics = new BrokerMetrics();
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "mq.data-dir", directory.resolve(name).toString(),
                 "mq.journal.file-bytes", "2MiB",
                 "mq.limits.message-bytes-max", "512KiB",
                 "mq.storage.free-bytes-min", "0",
-                "mq.checkpoint.interval", "100ms");
+                "mq.checkpoint.interval", "100ms"));
+        settings.putAll(more);
         Configuration configuration =
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         broker = Broker.open(
@@ -176,7 +181,9 @@ class BrokerMetricsTest {
     }
 
     @Test
-    void snapshotMetricsReportTheLastSuccess() {
+    void snapshotMetricsReportTheLastSuccess(@TempDir Path store) throws IOException {
+        close();
+        open("with-store", Map.of("mq.store.url", "file:" + store));
         createTopic("orders", 1);
         publish("orders", "a");
         assertThat(scrape())
