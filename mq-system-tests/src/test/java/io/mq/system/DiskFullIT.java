@@ -9,12 +9,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.CommitOffsetRequest;
+import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.Message;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TopicConfig;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +117,26 @@ class DiskFullIT {
                     .ignoreExceptions()
                     .untilAsserted(() ->
                             assertThat(client.publish("t", PAYLOAD).getOffset()).isEqualTo(stored));
+        }
+    }
+
+    @Test
+    void deletingATopicFreesADiskThatAnotherProgramHasFilled() throws Exception {
+        try (ServerProcess server = ServerProcess.start(options("48MiB"));
+                TestClient client = new TestClient(server.grpcAddress())) {
+            client.createTopic("t", 1);
+            client.createTopic("other", 1);
+            File reserve = disk.resolve("data/reserve").toFile();
+            await().atMost(RecordingCall.SOON).until(() -> reserve.length() == 12 << 20);
+            await().atMost(RecordingCall.SOON).until(() -> publishUntilRefused(client) == 0 && reserve.getUsableSpace() < 70 << 20);
+            // Also take the space that the node releases at first.
+            await().atMost(RecordingCall.SOON).ignoreExceptions().during(Duration.ofSeconds(1)).until(() -> fillUpTo(0) == 0);
+
+            client.calls().deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+
+            await().atMost(RecordingCall.SOON)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(client.publish("other", PAYLOAD).getOffset()).isZero());
         }
     }
 

@@ -66,6 +66,7 @@ import io.mq.core.search.Searches;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.ReserveFile;
 import io.mq.core.storage.Scrubber;
 import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
@@ -86,6 +87,7 @@ final class BrokerAssembly {
     private final BrokerConfig config;
     private final BrokerPlatform platform;
     private final DataDirectory directory;
+    private final ReserveFile reserve;
     private final BrokerThreads threads;
     private final Optional<NodeMembership> membership;
     private final Keyring keyring;
@@ -117,6 +119,7 @@ final class BrokerAssembly {
         this.config = config;
         this.platform = platform;
         this.directory = directory;
+        this.reserve = new ReserveFile(directory, config.freeBytesMin());
         this.objectStore = config.store().open(platform.disk(), () -> isStoreUnused.getAsBoolean());
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
@@ -173,6 +176,7 @@ final class BrokerAssembly {
             membership.get().identify(directory);
         }
         requireAllShards();
+        reserve.releaseForRecovery();
         List<StateChangeRelay> relays = new ArrayList<>();
         List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
@@ -379,6 +383,11 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         maintenance.startOn(threads.maintenance());
+        BrokerMaintenance.repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
+            if (reserve.adjust(shards.state().topicCount())) {
+                shards.all().forEach(shard -> shard.data().checkpointer().requestCheckpoint());
+            }
+        });
         BrokerMaintenance.repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
             metadata.measure();
             if (metadata.isNearlyFull()) {

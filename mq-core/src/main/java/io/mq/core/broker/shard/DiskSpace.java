@@ -121,7 +121,7 @@ public final class DiskSpace {
 
     private BrokerException full() {
         String caveat = usableBytes < CHECKPOINT_BYTES
-                ? ". mq needs up to %d MiB free to delete its own files, so first remove other files or enlarge the disk"
+                ? ". mq needs up to %d MiB free to delete its own files, so if deleting a topic frees nothing, remove other programs' files or enlarge the disk"
                         .formatted(CHECKPOINT_BYTES >> 20)
                 : "";
         return BrokerException.of(
