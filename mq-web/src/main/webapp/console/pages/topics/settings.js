@@ -15,6 +15,12 @@ const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: 'Can grow, b
 const CONFIG = [
   { name: 'retention', label: 'Retention', hint: 'How long messages are kept: 7d, 12h or forever.' },
   { name: 'retentionBytes', label: 'Retention in bytes', hint: 'For each partition; 0 for no limit.' },
+  {
+    name: 'localRetention',
+    label: 'Local retention',
+    mayBeEmpty: true,
+    hint: 'Moves older messages to the object store: 1h, or 0s for all full segments.',
+  },
   { name: 'ttl', label: 'Time to live', hint: 'How long a message is delivered: 1h or forever.' },
   { name: 'messageBytesMax', label: 'Largest message', hint: 'Bytes of key, payload and headers.' },
   { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
@@ -38,7 +44,10 @@ export function CreateTopic() {
 }
 
 export function Settings({ topic, may }) {
-  const save = ({ partitions, ...config }) => api.patch(path`topics/${topic.name}`, { partitions, config });
+  const save = ({ partitions, ...config }) => api.patch(path`topics/${topic.name}`, {
+    partitions,
+    config: config.localRetention === '' ? { ...config, localRetention: 'off' } : config,
+  });
   return html`
     <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save}
         values=${{ partitions: topic.partitions.length, ...topic.config }} />

@@ -36,6 +36,7 @@ export function Topic({ name, tabName, query }) {
       <${Facts} look="figures" of=${{
         'Messages': count(topic.messages),
         'Size': bytes(topic.bytes),
+        ...(topic.tieredBytes > 0 && { 'Local': bytes(topic.localBytes), 'Tiered': bytes(topic.tieredBytes) }),
         'Partitions': count(topic.partitions.length),
         'In/s': compact(topic.publishedPerSecond),
         'Out/s': compact(topic.deliveredPerSecond),

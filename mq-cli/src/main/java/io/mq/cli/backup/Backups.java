@@ -76,6 +76,8 @@ public final class Backups {
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");
         try (Progress progress = new Progress(shell, "restored")) {
+            Json config = head.object("config");
+            config.find("localRetention").ifPresent(time -> enableTiering(topic, time));
             Publisher.publish(
                     rest,
                     name,
@@ -88,9 +90,21 @@ public final class Backups {
             groups.restore(rest, name);
             // Apply the topic settings only after the messages are restored. The settings include a message size limit,
             // which older messages may exceed.
-            rest.send("PATCH", topic, Json.of("config", head.object("config")));
+            rest.send("PATCH", topic, Json.of("config", config.with("localRetention", null)));
         } catch (ExitException e) {
             throw e.withOutcome(undo(topic, name));
+        }
+    }
+
+    /**
+     * Enables tiered storage before the messages arrive, because they may not fit on the nodes. A failure is only
+     * reported, so that the backup can also be restored where there is no object store.
+     */
+    private void enableTiering(Route topic, String localRetention) {
+        try {
+            rest.send("PATCH", topic, Json.of("config", Json.of("localRetention", localRetention)));
+        } catch (ExitException e) {
+            shell.printStatus("Restoring without tiered storage: " + e.getMessage());
         }
     }
 

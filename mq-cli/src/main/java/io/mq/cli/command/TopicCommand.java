@@ -36,6 +36,12 @@ public record TopicCommand(CliInvocation call) {
         private Size retentionBytes;
 
         @Option(
+                names = "--local-retention",
+                paramLabel = "DURATION",
+                description = "Upload full segments to the object store, and keep them on the nodes for this long, such as 1h or 0s. off stops uploading.")
+        private String localRetention;
+
+        @Option(
                 names = {"--message-bytes-max", "--max-msg-size"},
                 paramLabel = "SIZE",
                 description = "Maximum message size.")
@@ -62,6 +68,7 @@ public record TopicCommand(CliInvocation call) {
             Json config = Json.of("retention", retention)
                     .with("retentionBytes", Size.orNull(retentionBytes))
                     .with("messageBytesMax", Size.orNull(messageBytesMax))
+                    .with("localRetention", localRetention)
                     .with("ttl", ttl)
                     .with("keepUnsettled", keepsUnsettled)
                     .with("validateCompressed", validatesCompressed);
@@ -104,6 +111,8 @@ public record TopicCommand(CliInvocation call) {
                                 "createdAt",
                                 "messages",
                                 "bytes",
+                                "localBytes",
+                                "tieredBytes",
                                 "scheduled",
                                 "publishedPerSecond",
                                 "deliveredPerSecond")

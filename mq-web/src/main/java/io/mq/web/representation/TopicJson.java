@@ -46,7 +46,10 @@ public final class TopicJson {
             String ttl,
 
             @Schema(description = "Whether retention keeps messages that a queue group has not settled")
-            Boolean keepUnsettled) {
+            Boolean keepUnsettled,
+
+            @Schema(description = "Enables tiered storage: how long the nodes keep segments that are in the object store. A duration, or off to remove the setting")
+            String localRetention) {
 
         public static TopicConfig read(TopicSettings config) {
             if (config == null) {
@@ -62,12 +65,20 @@ public final class TopicJson {
                                     : OptionalInt.of(config.messageBytesMax),
                             Optional.ofNullable(config.validateCompressed))
                     .withLifetime(
-                            new Lifetime(span("config.ttl", config.ttl), Optional.ofNullable(config.keepUnsettled)));
+                            new Lifetime(span("config.ttl", config.ttl), Optional.ofNullable(config.keepUnsettled), Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan)));
         }
 
         private static Optional<Duration> span(String name, String given) {
             return Optional.ofNullable(given)
                     .map(text -> text.equals(FOREVER) ? Duration.ZERO : Field.duration(name, text));
+        }
+
+        /** Unlike in the other settings, zero is not "forever" here. */
+        private static Duration localSpan(String text) {
+            if (text.equals("0")) {
+                return Duration.ZERO;
+            }
+            return text.equals("off") || text.equals(FOREVER) ? TopicConfig.FOREVER : Field.duration("config.localRetention", text);
         }
 
         private static String shown(Optional<Duration> span) {
@@ -86,7 +97,8 @@ public final class TopicJson {
                             : null,
                     config.validateCompressed().orElse(null),
                     shown(config.lifetime().ttl()),
-                    config.lifetime().keepUnsettled().orElse(null));
+                    config.lifetime().keepUnsettled().orElse(null),
+                    config.localRetention().map(DurationText::format).orElse(null));
         }
     }
 
@@ -183,6 +195,12 @@ public final class TopicJson {
             long messages,
             long bytes,
 
+            @Schema(description = "The part of bytes that is on the disk of the node that answers")
+            long localBytes,
+
+            @Schema(description = "The part of bytes that is in the object store; a segment can also be local")
+            long tieredBytes,
+
             @Schema(description = "Messages that are not due yet")
             long scheduled,
 
@@ -203,6 +221,8 @@ public final class TopicJson {
                             .toList(),
                     description.messages(),
                     description.bytes(),
+                    description.localBytes(),
+                    description.tieredBytes(),
                     description.scheduled(),
                     rate.map(Traffic::published).map(OverviewJson::rounded).orElse(null),
                     rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null));

@@ -24,11 +24,11 @@ class TopicJsonTest {
     @Test
     void settingsRoundTripThroughJson() {
         assertMeans(
-                new TopicSettings("7d", 1000L, 10, true, null, null),
+                new TopicSettings("7d", 1000L, 10, true, null, null, null),
                 new TopicConfig(
                         Optional.of(Duration.ofDays(7)), OptionalLong.of(1000), OptionalInt.of(10), Optional.of(true)));
         assertMeans(
-                new TopicSettings("forever", 0L, null, null, null, null),
+                new TopicSettings("forever", 0L, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(TopicConfig.FOREVER),
                         OptionalLong.of(TopicConfig.UNLIMITED),
@@ -38,12 +38,21 @@ class TopicJsonTest {
 
     @Test
     void falseDiffersFromOmitted() {
-        assertMeans(new TopicSettings(null, null, null, false, null, null), validating(false));
-        assertMeans(new TopicSettings(null, null, null, null, null, null), TopicConfig.DEFAULTS);
+        assertMeans(new TopicSettings(null, null, null, false, null, null, null), validating(false));
+        assertMeans(new TopicSettings(null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
     @Test
     void missingSettingsYieldDefaults() {
         assertThat(TopicSettings.read(null)).isEqualTo(TopicConfig.DEFAULTS);
+    }
+
+    @Test
+    void zeroLocalRetentionDiffersFromOff() {
+        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "0"));
+        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "off"));
+
+        assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention()).contains(Duration.ZERO);
+        assertThat(tiered.with(removal)).isEqualTo(TopicConfig.DEFAULTS);
     }
 }

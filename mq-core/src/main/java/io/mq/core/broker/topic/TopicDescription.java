@@ -16,9 +16,11 @@ public record TopicDescription(Topic topic, List<PartitionDescription> partition
      *
      * @param start the oldest retained offset
      * @param end the offset that the next message will get
-     * @param bytes the size on disk
+     * @param bytes the stored size, counting a segment once even if it is both local and tiered
+     * @param localBytes the size of the segments on this node's disk
+     * @param tieredBytes the size of the segments in the object store
      */
-    public record PartitionDescription(int partition, long start, long end, long bytes) {}
+    public record PartitionDescription(int partition, long start, long end, long bytes, long localBytes, long tieredBytes) {}
 
     /** Returns the number of retained messages in all partitions. */
     public long messages() {
@@ -27,6 +29,14 @@ public record TopicDescription(Topic topic, List<PartitionDescription> partition
 
     public long bytes() {
         return partitions.stream().mapToLong(PartitionDescription::bytes).sum();
+    }
+
+    public long localBytes() {
+        return partitions.stream().mapToLong(PartitionDescription::localBytes).sum();
+    }
+
+    public long tieredBytes() {
+        return partitions.stream().mapToLong(PartitionDescription::tieredBytes).sum();
     }
 
     public Gauges.TopicReading reading() {

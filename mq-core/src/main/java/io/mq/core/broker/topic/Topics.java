@@ -19,6 +19,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.DelayIndex;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -182,13 +183,25 @@ public final class Topics {
             Optional<SegmentLog> log = state.log(topic.partition(i));
             int partition = i;
             log.ifPresent(
-                    l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes())));
+                    l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes(), localBytes(l), l.tier().bytes())));
             for (DelayIndex delayIndex : state.delayIndexes(topic, partition)) {
                 scheduled += delayIndex.waiting();
             }
         }
 
         return new TopicDescription(topic, partitions, scheduled);
+    }
+
+    private static long localBytes(SegmentLog log) {
+        LogTier tier = log.tier();
+        long evictedBytes = tier.nextToEvict()
+                .map(oldestLocal -> tier.segments().stream()
+                        .takeWhile(segment -> segment.baseOffset() < oldestLocal.baseOffset())
+                        .mapToLong(segment -> segment.bytes())
+                        .sum())
+                .orElseGet(tier::bytes);
+        // Retention can remove segments between these reads.
+        return Math.max(0, log.sizeInBytes() - evictedBytes + tier.pendingEvictionBytes());
     }
 
     private void requireCapacityFor(int newTopics, int topicPartitions, int newPartitions) {
