@@ -17,6 +17,8 @@ import java.util.List;
  * @param messages the number of retained messages in all partitions
  * @param bytes the stored size of all partitions
  * @param scheduled the number of scheduled messages that are not due yet
+ * @param localBytes the part of {@code bytes} that is on the disk of the node that answered
+ * @param tieredBytes the part of {@code bytes} that is in the object store. A segment can be both local and tiered.
  */
 public record TopicInfo(
         String name,
@@ -26,7 +28,22 @@ public record TopicInfo(
         List<Partition> partitions,
         long messages,
         long bytes,
-        long scheduled) {
+        long scheduled,
+        long localBytes,
+        long tieredBytes) {
+
+    /** Creates a description with no tiered segments. */
+    public TopicInfo(
+            String name,
+            int id,
+            TopicSettings settings,
+            Instant createdAt,
+            List<Partition> partitions,
+            long messages,
+            long bytes,
+            long scheduled) {
+        this(name, id, settings, createdAt, partitions, messages, bytes, scheduled, bytes, 0);
+    }
 
     /** Creates a description with no scheduled messages. */
     public TopicInfo(
@@ -64,6 +81,9 @@ public record TopicInfo(
                 proto.getPartitionsList().stream().map(Partition::of).toList(),
                 proto.getMessages(),
                 proto.getBytes(),
-                proto.getScheduled());
+                proto.getScheduled(),
+                // A broker that predates tiered storage reports neither size.
+                proto.getTieredBytes() == 0 ? proto.getBytes() : proto.getLocalBytes(),
+                proto.getTieredBytes());
     }
 }

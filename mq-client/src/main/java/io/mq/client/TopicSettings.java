@@ -4,6 +4,7 @@ import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.TopicConfig;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
  * @param validateCompressed whether the server decompresses and validates compressed batches before storing them
  * @param ttl how long a message remains deliverable after it is appended; zero for no expiry
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled
+ * @param localRetention how long the nodes keep segments that are in the object store; empty without tiered storage
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -25,13 +27,17 @@ public record TopicSettings(
         OptionalInt messageBytesMax,
         Optional<Boolean> validateCompressed,
         Optional<Duration> ttl,
-        Optional<Boolean> keepUnsettled) {
+        Optional<Boolean> keepUnsettled,
+        Optional<Duration> localRetention) {
+
+    /** The local retention that stands for the removal of the setting. */
+    private static final Duration ALWAYS_LOCAL = ChronoUnit.FOREVER.getDuration();
 
     /** Settings in which nothing is set. */
     public static final TopicSettings NONE =
             new TopicSettings(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
 
-    /** Creates settings in which {@code ttl} and {@code keepUnsettled} are empty. */
+    /** Creates settings in which {@code ttl}, {@code keepUnsettled} and {@code localRetention} are empty. */
     public TopicSettings(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -40,10 +46,21 @@ public record TopicSettings(
         this(retention, retentionBytes, messageBytesMax, validateCompressed, Optional.empty(), Optional.empty());
     }
 
+    /** Creates settings in which {@code localRetention} is empty. */
+    public TopicSettings(
+            Optional<Duration> retention,
+            OptionalLong retentionBytes,
+            OptionalInt messageBytesMax,
+            Optional<Boolean> validateCompressed,
+            Optional<Duration> ttl,
+            Optional<Boolean> keepUnsettled) {
+        this(retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.empty());
+    }
+
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
     public TopicSettings withTtl(Duration time) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, Optional.of(time), keepUnsettled);
+                retention, retentionBytes, messageBytesMax, validateCompressed, Optional.of(time), keepUnsettled, localRetention);
     }
 
     /**
@@ -52,7 +69,24 @@ public record TopicSettings(
      */
     public TopicSettings withKeepUnsettled(boolean keep) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep));
+                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep), localRetention);
+    }
+
+    /**
+     * Returns a copy that enables tiered storage. Full segments are uploaded to the broker's object store, and the nodes
+     * keep their own copies for this time. Zero deletes a copy as soon as it is uploaded.
+     */
+    public TopicSettings withLocalRetention(Duration time) {
+        return new TopicSettings(
+                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.of(time));
+    }
+
+    /**
+     * Returns a copy with an unlimited local retention, which makes {@link Admin#alterTopic} remove the setting. Segments
+     * that are already uploaded stay in the object store.
+     */
+    public TopicSettings withLocalRetentionRemoved() {
+        return withLocalRetention(ALWAYS_LOCAL);
     }
 
     static TopicSettings of(TopicConfig config) {
@@ -62,7 +96,8 @@ public record TopicSettings(
                 config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),
                 config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty(),
                 Fields.optional(config.hasTtl(), Times.of(config.getTtl())),
-                Fields.optional(config.hasKeepUnsettled(), config.getKeepUnsettled()));
+                Fields.optional(config.hasKeepUnsettled(), config.getKeepUnsettled()),
+                Fields.optional(config.hasLocalRetention(), Times.of(config.getLocalRetention())));
     }
 
     TopicConfig toProto() {
@@ -73,6 +108,11 @@ public record TopicSettings(
         validateCompressed.ifPresent(config::setValidateCompressed);
         ttl.map(Times::toProto).ifPresent(config::setTtl);
         keepUnsettled.ifPresent(config::setKeepUnsettled);
+        if (localRetention.equals(Optional.of(ALWAYS_LOCAL))) {
+            config.setRemoveLocalRetention(true);
+        } else {
+            localRetention.map(Times::toProto).ifPresent(config::setLocalRetention);
+        }
         return config.build();
     }
 }

@@ -83,4 +83,14 @@ class TimedMessagesTest extends WithRealBroker {
         assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), settings).join().settings())
                 .isEqualTo(settings);
     }
+
+    @Test
+    void localRetentionNeedsAStoreButItsRemovalDoesNot() {
+        TopicSettings tiered = TopicSettings.NONE.withLocalRetention(Duration.ZERO);
+
+        assertThat(TopicSettings.of(tiered.toProto())).isEqualTo(tiered);
+        assertThatThrownBy(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered)::join).hasMessageContaining("mq.store.url");
+        assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered.withLocalRetentionRemoved()).join().settings().localRetention())
+                .isEmpty();
+    }
 }

@@ -25,7 +25,10 @@ public final class TopicMessages {
                         config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty())
                 .withLifetime(new Lifetime(
                         Times.optional("config.ttl", config.hasTtl(), config.getTtl()),
-                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty()));
+                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty(),
+                        config.getRemoveLocalRetention()
+                                ? Optional.of(TopicConfig.FOREVER)
+                                : Times.optional("config.local_retention", config.hasLocalRetention(), config.getLocalRetention())));
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -36,6 +39,7 @@ public final class TopicMessages {
         config.validateCompressed().ifPresent(response::setValidateCompressed);
         config.lifetime().ttl().map(Times::toProto).ifPresent(response::setTtl);
         config.lifetime().keepUnsettled().ifPresent(response::setKeepUnsettled);
+        config.localRetention().map(Times::toProto).ifPresent(response::setLocalRetention);
         return response.build();
     }
 
@@ -56,7 +60,9 @@ public final class TopicMessages {
                 .setConfig(toProto(description.topic().config()))
                 .setCreatedAt(Times.toProto(description.topic().createdAt()))
                 .setMessages(description.messages())
-                .setBytes(description.bytes());
+                .setBytes(description.bytes())
+                .setLocalBytes(description.localBytes())
+                .setTieredBytes(description.tieredBytes());
         description.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
         return response.build();
     }
