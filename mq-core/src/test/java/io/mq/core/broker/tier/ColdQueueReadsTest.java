@@ -1,0 +1,207 @@
+package io.mq.core.broker.tier;
+
+import io.mq.core.config.RetentionSettings;
+import io.mq.core.error.BrokerException;
+import io.mq.core.queue.Worker;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.DiscardRequest;
+import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.QueueOperations;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.WorkRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.Settlement.Action;
+import java.time.Duration;
+
+/** Tests queue groups whose messages are in evicted segments. */
+@Tag("slow")
+class ColdQueueReadsTest extends ColdTopicFixture {
+
+    private static final String GROUP = "workers";
+    private static final int MESSAGES = 14;
+
+    private CompletableFuture<List<LeasedMessage>> receive(Duration wait) {
+        return broker().queues()
+                .receive(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.of(Duration.ofHours(1))), 100, wait)
+                .thenCompose(LeasedBatch::open);
+    }
+
+    private List<LeasedMessage> receiveAll(int attempt) {
+        List<LeasedMessage> messages = new ArrayList<>();
+        while (messages.size() < MESSAGES) {
+            List<LeasedMessage> more = receive(Duration.ofSeconds(30)).join();
+            assertThat(more).extracting(LeasedMessage::attempt).containsOnly(attempt);
+            messages.addAll(more);
+        }
+        assertThat(messages.stream().map(LeasedMessage::message).filter(message -> message.partition() == 0))
+                .extracting(QueuedRecord::offset)
+                .isEqualTo(OFFSETS);
+        return messages;
+    }
+
+    private void settle(List<LeasedMessage> messages, Action action) {
+        for (LeasedMessage message : messages) {
+            Settlement settlement = new Settlement(message.token(), action, Optional.empty(), "bad");
+            broker().queues().settle(TOPIC, GROUP, List.of(settlement)).join();
+        }
+    }
+
+    private QueueOperations operations() {
+        return broker().queues().operations();
+    }
+
+    private long count(DeliveryState state) {
+        return broker().queues().statistics(GROUP).get(0).count(state);
+    }
+
+    private void awaitDeadLetters() {
+        eventually(() -> assertThat(broker().topics().describe("t.dlq").partitions().stream()
+                        .mapToLong(partition -> partition.end())
+                        .sum())
+                .isEqualTo(MESSAGES));
+    }
+
+    @Test
+    void blockedStoreDelaysOnlyColdPartitions() throws IOException {
+        evict(TOPIC);
+        blockStore();
+        fixture.publish(TOPIC, 2, "new");
+        assertThat(receive(Duration.ofSeconds(30)).join()).hasSize(1);
+
+        repairStore();
+        receiveAll(1);
+    }
+
+    @Test
+    void outageCostsNoAttemptAndDoesNotLookLikeAnEmptyQueue() throws IOException {
+        settle(receiveAll(1), Action.NACK);
+        evict(TOPIC);
+        store.setReachable(false);
+        fixture.passTime(Duration.ofHours(1));
+
+        assertFails(receive(Duration.ZERO), Reason.STORE_UNAVAILABLE);
+        eventually(() -> assertThat(count(DeliveryState.READY)).isEqualTo(MESSAGES));
+        fixture.passTime(Duration.ofHours(2));
+        repairStore();
+        receiveAll(2);
+    }
+
+    @Test
+    void workerStreamOutlastsAnOutage() throws IOException {
+        evict(TOPIC);
+        store.setReachable(false);
+        List<LeasedMessage> received = new CopyOnWriteArrayList<>();
+        Worker worker = new Worker() {
+            @Override
+            public int availableCredit() {
+                return MESSAGES;
+            }
+
+            @Override
+            public void take(LeasedBatch batch) {
+                var unused = batch.open().thenAccept(received::addAll);
+            }
+
+            @Override
+            public void end(BrokerException reason) {}
+        };
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "stream", "test", Optional.empty());
+        broker().queues().join(request, OptionalInt.of(MESSAGES), worker).join();
+        eventually(() -> assertThat(broker().status().health().problems().toString()).contains("cannot download"));
+
+        repairStore();
+        eventually(() -> assertThat(received).hasSize(MESSAGES).allMatch(message -> message.attempt() == 1));
+    }
+
+    @Test
+    void statisticsDownloadNothing() throws IOException {
+        settle(receiveAll(1), Action.ACK);
+        evict(TOPIC);
+        broker().groups().seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false)).join();
+
+        // Only the read-ahead finds that this message has expired, so it has then visited the cold partitions too.
+        Lifetime ttl = new Lifetime(Optional.of(Duration.ofMinutes(1)), Optional.empty());
+        broker().topics().alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl)).join();
+        fixture.publish(TOPIC, 2, "new");
+        fixture.passTime(Duration.ofMinutes(1));
+        eventually(() -> assertThat(count(DeliveryState.EXPIRED)).isPositive());
+
+        assertThat(broker().groups().describe(GROUP).partitions()).hasSize(3);
+        assertThat(broker().tierStatus().downloadedBytes()).isZero();
+    }
+
+    @Test
+    void deadLettersAreWrittenAfterTheSettlementIfTheStoreBlocks() throws IOException {
+        List<LeasedMessage> messages = receiveAll(1);
+        evict(TOPIC);
+        blockStore();
+        settle(messages, Action.REJECT);
+
+        repairStore();
+        awaitDeadLetters();
+    }
+
+    @Test
+    void coldDeadLettersAreCountedOnceAndRedriven() throws IOException {
+        settle(receiveAll(1), Action.REJECT);
+        awaitDeadLetters();
+        evict(TOPIC, "t.dlq");
+        assertThat(operations().triage(TOPIC, GROUP).tally(DeliveryState.DEAD).join().total()).isEqualTo(MESSAGES);
+
+        fixture.restart();
+        FailureFilter bad = new FailureFilter(Optional.empty(), Optional.of("bad"));
+        Optional<List<MessagePlace>> named = Optional.of(List.of(new MessagePlace(0, 2), new MessagePlace(1, 2)));
+        DiscardRequest dryRun = new DiscardRequest(DeliveryState.DEAD, bad, named, Optional.empty(), true);
+        assertThat(operations().triage(TOPIC, GROUP).discard(dryRun).join()).isEqualTo(2);
+        operations().redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START)).join();
+        receiveAll(1);
+    }
+
+    @Test
+    void parkedMessagesAreListedEditedAndKept() throws IOException {
+        settle(receiveAll(1), Action.PARK);
+        evict(TOPIC);
+        operations().edit(TOPIC, GROUP, new MessagePlace(0, 2), Optional.empty(), List.of(), Set.of()).join();
+        assertThat(operations().explain(TOPIC, "other", new MessagePlace(1, 2), List::of).join().state())
+                .isEqualTo(DeliveryState.READY);
+        List<ListedMessage> listed = new ArrayList<>();
+        String token = "";
+        do {
+            Listing page = operations().list(TOPIC, GROUP, new Listing.Request(DeliveryState.PARKED, "", 100, token)).join();
+            listed.addAll(page.messages());
+            token = page.nextToken();
+        } while (!token.isEmpty());
+        assertThat(listed).hasSize(MESSAGES);
+
+        fixture.set(RetentionSettings.RETENTION.key(), "7d").restart();
+        fixture.passTime(Duration.ofDays(365));
+        eventually(() -> assertThat(broker().tierStatus().bytes()).isZero());
+        eventually(() -> assertThat(operations().kept(TOPIC, 1, 0).join().messages())
+                .extracting(QueuedRecord::offset)
+                .isEqualTo(OFFSETS));
+        assertThat(count(DeliveryState.PARKED)).isEqualTo(MESSAGES);
+    }
+}
