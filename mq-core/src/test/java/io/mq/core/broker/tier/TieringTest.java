@@ -31,6 +31,7 @@ class TieringTest {
     private final BrokerFixture fixture = new BrokerFixture(Path.of("/mq"), disk)
             .withObjectStore(store)
             .set("mq.retention.interval", "100ms")
+            .set("mq.topic.retention", "30d")
             .set("mq.store.cleanup-interval", "100ms");
     private final List<String> published = new ArrayList<>();
 
