@@ -29,7 +29,6 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.TlsKeyManagersProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -81,6 +80,9 @@ final class S3Connection implements Closeable {
     }
 
     private S3Client newClient() {
+        // The SDK parses ~/.aws even if the client has its own profile file. Only these properties prevent that.
+        System.setProperty("aws.configFile", "/dev/null");
+        System.setProperty("aws.sharedCredentialsFile", "/dev/null");
         return S3Client.builder()
                 .httpClient(http)
                 .endpointOverride(config.endpoint())
@@ -94,7 +96,7 @@ final class S3Connection implements Closeable {
                 // Many S3-compatible servers reject the SDK's default checksums. Objects have their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .overrideConfiguration(options -> options.defaultProfileFile(ProfileFile.aggregator().build())
+                .overrideConfiguration(options -> options
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
                                 .build()))

@@ -1,5 +1,6 @@
 package io.mq.testkit.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -32,21 +33,23 @@ public final class SeaweedFs implements AutoCloseable {
 
     private final Process process;
     private final AtExit atExit;
-    private final int port;
 
-    private SeaweedFs(Process process, int port) {
+    /** The HTTP port of each service. Its gRPC port is the next one. */
+    private final Map<String, Integer> ports;
+
+    private SeaweedFs(Process process, Map<String, Integer> ports) {
         this.process = process;
         this.atExit = AtExit.run("stop-seaweedfs", process::destroyForcibly);
-        this.port = port;
+        this.ports = ports;
     }
 
     /** Starts a server that keeps its data and {@code weed.log} in the directory, and waits until it accepts uploads. */
     public static SeaweedFs start(Path directory) throws IOException, InterruptedException {
         Files.writeString(Files.createDirectories(directory).resolve("users.json"), USERS);
         Map<String, Integer> ports =
-                Map.of("master", Ports.free(), "volume", Ports.free(), "filer", Ports.free(), "s3", Ports.free());
+                Map.of("master", Ports.freeInARow(2), "volume", Ports.freeInARow(2), "filer", Ports.freeInARow(2), "s3", Ports.freeInARow(2));
         Path log = directory.resolve("weed.log");
-        SeaweedFs server = new SeaweedFs(launch(directory, log, ports), ports.get("s3"));
+        SeaweedFs server = new SeaweedFs(launch(directory, log, ports), ports);
         try {
             // A bucket is a directory of the filer. Writing a file creates it, and allocates its volumes.
             String probe = "http://127.0.0.1:%d/buckets/%s/probe".formatted(ports.get("filer"), BUCKET);
@@ -80,7 +83,7 @@ public final class SeaweedFs implements AutoCloseable {
                 "-s3.port.iceberg=0"));
         ports.forEach((service, port) -> {
             command.add("-%s.port=%d".formatted(service, port));
-            command.add("-%s.port.grpc=%d".formatted(service, Ports.free()));
+            command.add("-%s.port.grpc=%d".formatted(service, port + 1));
         });
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -123,11 +126,11 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     public int port() {
-        return port;
+        return ports.get("s3");
     }
 
     public String endpoint() {
-        return "http://127.0.0.1:" + port;
+        return "http://127.0.0.1:" + port();
     }
 
     /** Returns the settings for a store under the given prefix of the bucket. */
@@ -150,5 +153,7 @@ public final class SeaweedFs implements AutoCloseable {
     public void close() {
         process.destroyForcibly().onExit().join();
         atExit.close();
+        // SeaweedFS has no option to put these sockets in its own directory.
+        ports.forEach((service, port) -> new File("/tmp/seaweedfs-%s-grpc-%d.sock".formatted(service, port + 1)).delete());
     }
 }
