@@ -1,5 +1,7 @@
 package io.mq.testkit.cluster;
 
+import com.google.gson.JsonParser;
+import com.google.gson.JsonElement;
 import io.mq.testkit.process.AtExit;
 import io.mq.testkit.process.ClassArchive;
 import io.mq.testkit.process.Login;
@@ -156,6 +158,14 @@ public final class Cluster implements Closeable {
     /** Returns the leader of the first shard, according to the nodes' logs. */
     public Optional<Node> leader() {
         return find(RolesInLogs.leader(nodes.stream().map(Node::log)));
+    }
+
+    /** Asks the first node for the leader of the first shard. Fails if there is none. */
+    public Node askLeader() throws IOException, InterruptedException {
+        JsonElement leader = JsonParser.parseString(nodes.get(0).rest("GET", "cluster", ""))
+                .getAsJsonObject().getAsJsonArray("shards").get(0).getAsJsonObject().get("leader");
+        return find(Optional.ofNullable(leader).map(JsonElement::getAsString))
+                .orElseThrow(() -> new IOException("the first shard has no leader"));
     }
 
     /** Returns the cluster coordinator, according to the nodes' logs. */

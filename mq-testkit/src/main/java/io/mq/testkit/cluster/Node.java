@@ -1,5 +1,6 @@
 package io.mq.testkit.cluster;
 
+import java.util.ArrayList;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 public final class Node {
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REST_TIMEOUT = Duration.ofMinutes(1);
     private static final int LAST_LINES = 25;
 
     private final int number;
@@ -101,6 +103,42 @@ public final class Node {
 
     void launch() throws IOException {
         server = ServerProcess.launch(options);
+    }
+
+    /** Launches {@code mq snapshot restore} as the process of a stopped node, with the node's settings. */
+    public void launchRestore(String snapshot, String... more) throws IOException {
+        List<String> command = new ArrayList<>(List.of("snapshot", "restore", "--snapshot", snapshot, "--data-dir", "data", "--node-id", id()));
+        command.addAll(List.of(more));
+        server = ServerProcess.launch(options.offline(command));
+    }
+
+    /** Waits for the process to exit, and fails unless its status is 0. */
+    public void awaitSuccess(Duration timeout) throws IOException, InterruptedException {
+        Optional<Integer> status = server.awaitExit(timeout);
+        if (!status.equals(Optional.of(0))) {
+            throw new IOException("the command on %s %s:%n%s".formatted(
+                    id(), status.map(code -> "exited with status " + code).orElse("timed out"), lastLines()));
+        }
+    }
+
+    /** Makes this node the leader of a shard, and returns the cluster's description. */
+    public String lead(int shard) throws IOException, InterruptedException {
+        return rest("PUT", "cluster/shards/%d/leader".formatted(shard), "{\"nodeId\":\"%s\"}".formatted(id()));
+    }
+
+    /** Sends a request to a path below {@code /api/v1/}, and returns the body. Fails unless the status is 2xx. */
+    public String rest(String method, String path, String json) throws IOException, InterruptedException {
+        HttpRequest request = login.request(URI.create(httpUrl() + "/api/v1/" + path))
+                .timeout(REST_TIMEOUT)
+                .header("Content-Type", "application/json")
+                .header("Accept", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        if (response.statusCode() >= 300) {
+            throw new IOException("%s %s returned %d: %s".formatted(method, path, response.statusCode(), response.body()));
+        }
+        return response.body();
     }
 
     /** Sends SIGKILL and waits for the process to exit. */
@@ -183,7 +221,7 @@ public final class Node {
     }
 
     /** Returns whether the node passes its readiness check. */
-    boolean isReady() throws InterruptedException {
+    public boolean isReady() throws InterruptedException {
         try {
             return askReadiness().statusCode() == 200;
         } catch (IOException e) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs short-lived system commands. */
-final class Programs {
+public final class Programs {
 
     private Programs() {}
 
@@ -15,7 +15,7 @@ final class Programs {
      * @param line the program and its arguments, separated by spaces
      * @throws IOException if the program is missing or fails; the message includes its output
      */
-    static void run(String line) throws IOException {
+    public static void run(String line) throws IOException {
         Process process = new ProcessBuilder(List.of(line.split(" ")))
                 .redirectErrorStream(true)
                 .start();

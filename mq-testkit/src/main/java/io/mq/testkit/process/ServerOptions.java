@@ -131,6 +131,12 @@ public record ServerOptions(
         return new ServerOptions(jar, directory, settings, List.of(replacing), jvm, launcher);
     }
 
+    /** Runs an offline command instead of a node, with the JVM options that {@code mq} uses for such commands. */
+    public ServerOptions offline(List<String> command) {
+        List<String> options = List.of("-XX:MaxRAMPercentage=60", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        return new ServerOptions(jar, directory, settings, command, options, launcher);
+    }
+
     /** Uses another working directory. */
     public ServerOptions inDirectory(Path other) {
         return new ServerOptions(jar, other.toAbsolutePath(), settings, arguments, jvm, launcher);
