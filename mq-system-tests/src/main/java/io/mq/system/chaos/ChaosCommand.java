@@ -1,9 +1,15 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.disaster.DisasterOptions;
+import io.mq.system.chaos.disaster.DisasterReport;
+import io.mq.system.chaos.disaster.DisasterRun;
+import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
+import io.mq.testkit.process.TestStore;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
 import io.mq.testkit.cluster.Network;
@@ -44,7 +50,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different between nodes,",
             "1 a check failed, 2 invalid option, 3 the cluster did not recover after all faults were repaired.",
-            "With --heavy: 0 all rounds passed, 1 a round failed, 2 invalid option."
+            "With --heavy or --disaster: 0 all rounds passed, 1 a round failed, 2 invalid option."
         },
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
@@ -124,6 +130,15 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "A setting for every server, as in mq.properties. May be repeated.")
     private Map<String, String> settings = Map.of();
 
+    @Option(
+            names = "--store",
+            paramLabel = "KIND",
+            description = "With --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
+    private TestStore.Kind store;
+
+    @Option(names = "--tiered", description = "With --disaster or --heavy: give topics a local retention of 1 s.")
+    private boolean isTiered;
+
     @Option(names = "--seed", paramLabel = "S", description = "Random seed, to repeat the choices of an earlier run.")
     private Long seed;
 
@@ -144,6 +159,10 @@ public final class ChaosCommand implements Callable<Integer> {
     /** Null without {@code --heavy}. */
     @ArgGroup(exclusive = false, heading = "%nHeavy load:%n")
     private HeavyOptions heavy;
+
+    /** Null without {@code --disaster}. */
+    @ArgGroup(exclusive = false, heading = "%nDisasters:%n")
+    private DisasterOptions disaster;
 
     @Spec
     private CommandSpec spec;
@@ -175,8 +194,14 @@ public final class ChaosCommand implements Callable<Integer> {
         Path workingDirectory = directory == null ? Files.createTempDirectory("mq-chaos") : directory;
         PrintStream progress = isJsonWanted ? System.err : System.out;
         int status;
-        if (heavy != null) {
-            status = runHeavy(workingDirectory, chosenSeed, progress);
+        if (disaster != null || store != null || isTiered) {
+            try (TestStore opened = TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
+                status = disaster == null
+                        ? runHeavy(workingDirectory, opened.settings(), chosenSeed, progress)
+                        : runDisaster(workingDirectory, opened.settings(), chosenSeed, progress);
+            }
+        } else if (heavy != null) {
+            status = runHeavy(workingDirectory, Map.of(), chosenSeed, progress);
         } else if (nodes == 1) {
             status = runServers(workingDirectory, chosenSeed, progress);
         } else {
@@ -189,13 +214,20 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private void requireOptionsThatGoTogether() {
-        if (heavy != null) {
+        if (heavy != null && disaster != null) {
+            throw bad("--heavy and --disaster are separate campaigns; use only one of them");
+        }
+        if (heavy != null || disaster != null) {
             for (String option :
                     List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw bad("--heavy has its own clients and faults; omit " + option);
+                    throw bad((heavy == null ? "--disaster" : "--heavy") + " has its own clients and faults; omit " + option);
                 }
             }
+        } else if (store != null || isTiered) {
+            throw bad("--store and --tiered require --disaster or --heavy");
+        }
+        if (heavy != null) {
             heavy.findProblem().ifPresent(problem -> {
                 throw bad(problem);
             });
@@ -240,15 +272,32 @@ public final class ChaosCommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), text);
     }
 
-    private int runHeavy(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
-        progress.printf(
-                "mq chaos --heavy: %d rounds on %d node(s), seed %d, in %s%n",
-                rounds, nodes, chosenSeed, workingDirectory);
-        Map<String, String> all = new HashMap<>(settings);
+    private Map<String, String> allSettings(Map<String, String> storeSettings) {
+        Map<String, String> all = new HashMap<>(storeSettings);
+        all.putAll(settings);
         if (shards > 1) {
             all.put("mq.cluster.shards", Integer.toString(shards));
         }
-        HeavyReport report = new HeavyRun(heavy, workingDirectory, nodes, all, progress).run(rounds, chosenSeed);
+        return all;
+    }
+
+    private TopicConfig topicDefaults() {
+        return isTiered ? TopicConfig.newBuilder().setLocalRetention(Calls.millis(1000)).build() : TopicConfig.getDefaultInstance();
+    }
+
+    private int runDisaster(Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress) throws Exception {
+        progress.printf("mq chaos --disaster: %d rounds on %d node(s), seed %d, in %s%n", rounds, nodes, chosenSeed, workingDirectory);
+        DisasterReport report = new DisasterRun(disaster, nodes, shards, chosenSeed, progress)
+                .run(workingDirectory, allSettings(storeSettings), topicDefaults(), rounds);
+        System.out.println(isJsonWanted ? report.toJson() : report.toText());
+        return report.isGood() ? 0 : 1;
+    }
+
+    private int runHeavy(Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress) throws Exception {
+        progress.printf(
+                "mq chaos --heavy: %d rounds on %d node(s), seed %d, in %s%n",
+                rounds, nodes, chosenSeed, workingDirectory);
+        HeavyReport report = new HeavyRun(heavy, workingDirectory, nodes, allSettings(storeSettings), topicDefaults(), progress).run(rounds, chosenSeed);
         System.out.println(isJsonWanted ? report.toJson() : report.toText());
         return report.isGood() ? 0 : 1;
     }

@@ -26,6 +26,7 @@ final class Application {
     private final Round round;
     private final Node node;
     private final Api api;
+    private final TopicConfig topicDefaults;
     private final LongAdder answeredCalls = new LongAdder();
     private final Queue<String> steps = new ConcurrentLinkedQueue<>();
     private final Queue<Promise> promises = new ConcurrentLinkedQueue<>();
@@ -35,10 +36,11 @@ final class Application {
      * Creates an application. The name must be unique in the run, because it is the prefix of the application's topic,
      * group and user names.
      */
-    Application(String name, Round round, Node node) {
+    Application(String name, Round round, Node node, TopicConfig topicDefaults) {
         this.name = name;
         this.round = round;
         this.node = node;
+        this.topicDefaults = topicDefaults;
         this.api = round.register(new Api(node));
     }
 
@@ -108,7 +110,7 @@ final class Application {
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(topic.name())
                         .setPartitions(partitions)
-                        .setConfig(config)
+                        .setConfig(topicDefaults.toBuilder().mergeFrom(config))
                         .build()));
         if (!config.hasRetention() && !config.hasRetentionBytes()) {
             expect(topic.ledger());

@@ -1,5 +1,8 @@
 package io.mq.system.chaos.heavy;
 
+import io.mq.testkit.cluster.SnapshotClient;
+import io.mq.proto.TopicConfig;
+import io.mq.testkit.cluster.Retry;
 import io.mq.system.chaos.heavy.Round.Finding;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
@@ -46,10 +49,14 @@ public final class HeavyRun {
      */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Starts a snapshot and a prune during the load of every round. */
+    private static final Map<String, String> SNAPSHOT_SCHEDULE = Map.of("mq.snapshot.interval", "5s", "mq.snapshot.keep", "2");
+
     private final HeavyOptions options;
     private final Path directory;
     private final int nodes;
     private final Map<String, String> settings;
+    private final TopicConfig topicDefaults;
     private final PrintStream progress;
 
     /**
@@ -68,11 +75,12 @@ public final class HeavyRun {
     private Duration longestStall = Duration.ZERO;
 
     public HeavyRun(
-            HeavyOptions options, Path directory, int nodes, Map<String, String> settings, PrintStream progress) {
+            HeavyOptions options, Path directory, int nodes, Map<String, String> settings, TopicConfig topicDefaults, PrintStream progress) {
         this.options = options;
         this.directory = directory;
         this.nodes = nodes;
         this.settings = settings;
+        this.topicDefaults = topicDefaults;
         this.progress = progress;
     }
 
@@ -136,6 +144,7 @@ public final class HeavyRun {
                 .with("mq.checkpoint.interval", "3s")
                 .with("mq.retention.interval", "1s")
                 .with("mq.storage.segment-bytes", "8MiB")
+                .with(hasStore() ? SNAPSHOT_SCHEDULE : Map.of())
                 .with(settings);
         return options.serverJar == null ? server : server.withJar(options.serverJar);
     }
@@ -150,7 +159,7 @@ public final class HeavyRun {
         for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
             Operation operation = choices.oneOf(operations);
             Application app =
-                    new Application("r%d.%d-%s".formatted(number, i, operation), round, choices.oneOf(cluster.nodes()));
+                    new Application("r%d.%d-%s".formatted(number, i, operation), round, choices.oneOf(cluster.nodes()), topicDefaults);
             RandomChoices own = choices.split();
             applications.add(app);
             load.add(round.start(app.name(), () -> operation.run(app, own)));
@@ -296,8 +305,26 @@ public final class HeavyRun {
                 check(round, api, previous);
                 check(round, api, applications);
             }
+            if (hasStore()) {
+                checkSnapshot(round, new SnapshotClient(victim));
+            }
         }
         reportDeaths(round);
+    }
+
+    private boolean hasStore() {
+        return settings.containsKey("mq.store.url");
+    }
+
+    /** The new snapshot builds on those that were taken under load, so verifying it covers their objects too. */
+    private void checkSnapshot(Round round, SnapshotClient snapshots) throws InterruptedException {
+        try {
+            Retry.call(progress, () -> snapshots.await(snapshots.startCreate(false)));
+            SnapshotClient.Job verified = Retry.call(progress, () -> snapshots.verify(Optional.empty(), true));
+            progress.printf("verified snapshot %s, %,d bytes%n", verified.snapshot(), verified.doneBytes());
+        } catch (IOException | SnapshotClient.DamageException e) {
+            round.report(Finding.BAD_SNAPSHOT, e.toString());
+        }
     }
 
     private static boolean awaitReady(Cluster cluster, Round round) throws InterruptedException {

@@ -29,6 +29,7 @@ final class Round {
         OVER_BUDGET,
         STALLED,
         LOST,
+        BAD_SNAPSHOT,
         WRONG_ANSWER
     }
 

@@ -1,0 +1,29 @@
+package io.mq.system.chaos.disaster;
+
+import java.util.List;
+import java.util.Map;
+import com.google.gson.Gson;
+
+/**
+ * The result of {@code mq chaos --disaster}.
+ *
+ * @param counts how much the run has checked and interrupted, by name
+ * @param findings the first violations of the round that failed
+ */
+public record DisasterReport(long seed, Map<String, Long> counts, List<String> findings) {
+
+    public boolean isGood() {
+        return findings.isEmpty();
+    }
+
+    public String toJson() {
+        return new Gson().toJson(this);
+    }
+
+    public String toText() {
+        StringBuilder text = new StringBuilder();
+        counts.forEach((name, count) -> text.append("%-24s %,12d%n".formatted(name, count)));
+        findings.forEach(finding -> text.append(finding).append('\n'));
+        return text + (isGood() ? "passed" : "FAILED") + " with seed " + seed;
+    }
+}

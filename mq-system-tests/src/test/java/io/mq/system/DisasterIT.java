@@ -1,0 +1,22 @@
+package io.mq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.system.chaos.ChaosCommand;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Runs one round of {@code ./mq chaos --disaster} on one node, with a real S3 server. */
+class DisasterIT {
+
+    @Test
+    void restoreFromS3HasAllAcknowledgedWorkOfAnEncryptedTieredTopic(@TempDir Path directory) {
+        int status = new CommandLine(new ChaosCommand())
+                .execute("--disaster", "--rounds=1", "--store=s3", "--tiered", "--encrypted", "--interruptions=kill-restore",
+                        "--seed=" + Long.getLong("mq.system.seed", 1), "--dir=" + directory);
+
+        assertThat(status).as("exit status; the test's output has the findings").isZero();
+    }
+}
