@@ -21,6 +21,11 @@ import io.mq.bench.security.SecuredStartCommand;
 import io.mq.bench.security.SecurityCommand;
 import io.mq.bench.state.DelayedCommand;
 import io.mq.bench.state.QueueStateCommand;
+import io.mq.bench.store.ReplaceNodeCommand;
+import io.mq.bench.store.SnapshotCommand;
+import io.mq.bench.store.SnapshotLoadCommand;
+import io.mq.bench.store.StartCommand;
+import io.mq.bench.store.TieredCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,6 +55,11 @@ import picocli.CommandLine.ScopeType;
             QueuesCommand.class,
             QueueStateCommand.class,
             DelayedCommand.class,
+            SnapshotCommand.class,
+            SnapshotLoadCommand.class,
+            TieredCommand.class,
+            ReplaceNodeCommand.class,
+            StartCommand.class,
             ChartCommand.class,
             MicroCommand.class
         },

@@ -52,12 +52,16 @@ final class Meter {
         return count.sum() / ((stopNanos - startNanos) / 1e9);
     }
 
+    double percentileMillis(double percentile) {
+        return nanos.getValueAtPercentile(percentile) / 1e6;
+    }
+
     /** Returns latency percentiles in milliseconds, with the prefix added to each name. */
     Map<String, Object> millis(String prefix) {
         Map<String, Object> results = new LinkedHashMap<>();
-        results.put(prefix + "_p50_ms", nanos.getValueAtPercentile(50) / 1e6);
-        results.put(prefix + "_p99_ms", nanos.getValueAtPercentile(99) / 1e6);
-        results.put(prefix + "_p99.9_ms", nanos.getValueAtPercentile(99.9) / 1e6);
+        results.put(prefix + "_p50_ms", percentileMillis(50));
+        results.put(prefix + "_p99_ms", percentileMillis(99));
+        results.put(prefix + "_p99.9_ms", percentileMillis(99.9));
         results.put(prefix + "_max_ms", nanos.getMaxValue() / 1e6);
         return results;
     }

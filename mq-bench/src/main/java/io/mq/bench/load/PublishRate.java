@@ -26,30 +26,43 @@ public final class PublishRate implements Rate {
         this.measured = measured;
     }
 
+    /** Blocks for as long as a measurement should last. */
+    public interface Window {
+        void await() throws IOException, InterruptedException;
+    }
+
+    /** The rate of acknowledgements, and the 99th percentile of their latency. */
+    public record Result(double perSecond, double p99Millis) {}
+
     @Override
     public double perSecond() throws IOException, InterruptedException {
+        return measure(0, () -> TimeUnit.NANOSECONDS.sleep(measured.toNanos())).perSecond();
+    }
+
+    /** Measures during the given window, while sending {@code perSecond} messages, or at full speed for 0. */
+    public Result measure(int perSecond, Window window) throws IOException, InterruptedException {
         String topic = "rate-" + Long.toUnsignedString(System.nanoTime(), 36);
         try (MqClient client = server.client()) {
             client.admin().createTopic(topic, shape.partitions()).join();
-            double rate = measure(topic);
+            Result result = measure(topic, perSecond, window);
             client.admin().deleteTopic(topic).join();
-            return rate;
+            return result;
         }
     }
 
-    private double measure(String topic) throws IOException, InterruptedException {
+    private Result measure(String topic, int perSecond, Window window) throws IOException, InterruptedException {
         Meter acknowledged = new Meter();
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        try (ProducerLoad producer = new ProducerLoad(server, topic, shape, 0, acknowledged, failure)) {
+        try (ProducerLoad producer = new ProducerLoad(server, topic, shape, perSecond, acknowledged, failure)) {
             producer.start();
             TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
             acknowledged.start();
-            TimeUnit.NANOSECONDS.sleep(measured.toNanos());
+            window.await();
             acknowledged.stop();
         }
         if (failure.get() != null) {
             throw new IOException("the load failed: " + failure.get(), failure.get());
         }
-        return acknowledged.perSecond();
+        return new Result(acknowledged.perSecond(), acknowledged.percentileMillis(99));
     }
 }

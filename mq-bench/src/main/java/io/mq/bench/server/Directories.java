@@ -1,5 +1,6 @@
 package io.mq.bench.server;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -35,6 +36,16 @@ public final class Directories {
             throw new IOException("no permission to write to %s".formatted(directory));
         }
         return directory.toAbsolutePath();
+    }
+
+    /**
+     * Sums file sizes recursively. Avoids {@code Files.walk}, which fails if the server deletes a file concurrently.
+     */
+    public static long size(File file) {
+        File[] inside = file.listFiles();
+        return inside == null
+                ? file.length()
+                : Stream.of(inside).mapToLong(Directories::size).sum();
     }
 
     public static void delete(Path root) throws IOException {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A single node with default settings that a benchmark can kill and restart. Its process and data directory are removed
@@ -99,19 +98,9 @@ public final class RestartableServer implements Closeable {
     public Map<String, Long> diskBytes() {
         Map<String, Long> sizes = new TreeMap<>();
         for (File directory : options.dataDirectory().toFile().listFiles(File::isDirectory)) {
-            sizes.put(directory.getName(), size(directory));
+            sizes.put(directory.getName(), Directories.size(directory));
         }
         return sizes;
-    }
-
-    /**
-     * Sums file sizes recursively. Avoids {@code Files.walk}, which fails if the server deletes a file concurrently.
-     */
-    private static long size(File file) {
-        File[] inside = file.listFiles();
-        return inside == null
-                ? file.length()
-                : Stream.of(inside).mapToLong(RestartableServer::size).sum();
     }
 
     @Override

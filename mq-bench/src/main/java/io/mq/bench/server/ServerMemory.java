@@ -32,7 +32,7 @@ public final class ServerMemory {
         this.login = login;
     }
 
-    static ServerMemory of(ServerProcess server, Login login) {
+    public static ServerMemory of(ServerProcess server, Login login) {
         return new ServerMemory(server.pid(), server.httpUrl(), login);
     }
 

@@ -1,0 +1,2 @@
+/** Benchmarks of snapshots, restores and tiered storage. */
+package io.mq.bench.store;
