@@ -134,7 +134,7 @@ inspect() {
 
 # offline COMMAND ARGUMENT...: runs a command that loads a node's whole state while the node is stopped.
 offline() {
-    exec "$java" -XX:MaxRAMPercentage=60 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$server_jar" "$@"
+    exec "$java" -XX:MaxRAMPercentage=60 -XX:+UseSerialGC -jar "$server_jar" "$@"
 }
 
 # is_offline ARGUMENT...: whether the command works on files or the object store, instead of calling a node.

@@ -101,6 +101,12 @@ public final class BrokerFixture implements AutoCloseable {
         return this;
     }
 
+    /** Changes the seed from which later starts derive their random numbers. */
+    public BrokerFixture withSeed(long seed) {
+        starts.set(seed);
+        return this;
+    }
+
     public BrokerConfig config() {
         Configuration configuration = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         return BrokerConfig.from(

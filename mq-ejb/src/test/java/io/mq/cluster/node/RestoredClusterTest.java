@@ -1,0 +1,115 @@
+package io.mq.cluster.node;
+
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.offline.OfflineContext;
+import io.mq.core.broker.offline.SnapshotRestore;
+import io.mq.core.broker.offline.StoredSnapshots;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.config.Configuration;
+import io.mq.ejb.derby.TemplateCheckpointStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.message.TopicConfig;
+
+/** Restores a snapshot of several shards, and grows the result into a cluster. */
+@Tag("slow")
+class RestoredClusterTest {
+
+    private static final int SHARDS = 2;
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void restoredNodeServesAloneAndPassesItsDataAndRetentionHoldToNewNodes() throws IOException {
+        String url = "file:" + Files.createDirectory(directory.resolve("store"));
+        takeSnapshot(url);
+        restore(url, directory.resolve("n1"));
+
+        try (LocalCluster cluster = LocalCluster.withShards(SHARDS, "n1", "n2", "n3")) {
+            cluster.set("mq.retention.interval", "100ms");
+            cluster.start("n1", directory.resolve("n1"));
+            publishToEachShard(cluster.node("n1").broker());
+            cluster.start("n2", directory.resolve("n2"));
+            cluster.start("n3", directory.resolve("n3"));
+            for (String nodeId : NODES) {
+                Broker broker = cluster.node(nodeId).broker();
+                await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isMember);
+                await().atMost(SOON).ignoreExceptions().untilAsserted(() -> IntStream.range(0, SHARDS).forEach(partition -> assertThat(
+                                broker.reader().fetch("orders", partition, 0, 10, 1000, Duration.ZERO).join().messages())
+                        .extracting(message -> message.offset())
+                        .startsWith(0L, 1L)));
+                assertThat(broker.retentionHold().warning()).isPresent();
+            }
+
+            Broker joined = cluster.node("n3").broker();
+            retry(joined.retentionHold()::end);
+
+            await().atMost(SOON).until(() -> joined.topics().describe("orders").messages() == 0);
+        }
+    }
+
+    private void takeSnapshot(String url) throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(SHARDS, "old")) {
+            cluster.set("mq.store.url", url);
+            cluster.set("mq.retention.interval", "1h");
+            cluster.start("old", directory.resolve("old"));
+            Broker broker = cluster.node("old").broker();
+            await().atMost(SOON).until(() -> broker.status().featureLevel() == FeatureLevels.NEWEST);
+            TopicConfig expiring = new TopicConfig(Optional.of(Duration.ofMillis(1)), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
+            retry(() -> broker.topics().create("orders", SHARDS, expiring));
+            publishToEachShard(broker);
+            await().atMost(SOON).ignoreExceptions().until(() -> {
+                String job = broker.snapshots().create(false).id();
+                await().atMost(SOON).until(() -> broker.snapshots().job(job).state(), Set.of(SnapshotJob.State.SUCCEEDED, SnapshotJob.State.FAILED)::contains);
+                return broker.snapshots().job(job).error().isEmpty();
+            });
+        }
+    }
+
+    private static void restore(String url, Path root) throws IOException {
+        Map<String, String> settings = Map.of("mq.store.url", url, "mq.data-dir", root.toString());
+        OfflineContext context = new OfflineContext(
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))),
+                BrokerPlatform.real(BrokerListener.NONE),
+                TemplateCheckpointStore::new,
+                System.out,
+                System.out,
+                path -> {});
+        StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, "", true, "")).run(context);
+    }
+
+    private static void publishToEachShard(Broker broker) {
+        Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
+        IntStream.range(0, SHARDS).forEach(partition -> retry(() -> broker.publisher().publish(new PublishRequest("orders", OptionalInt.of(partition), record, false, Optional.empty()))));
+    }
+
+    private static void retry(Supplier<CompletableFuture<?>> call) {
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> call.get().join());
+    }
+}
