@@ -35,7 +35,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
                     + " available, 8 disk full."
         },
         versionProvider = ServerCommand.Version.class,
-        subcommands = {SecureCommand.class, InspectCommand.class, SnapshotCommand.class},
+        subcommands = {SecureCommand.class, InspectCommand.class, RecoverCommand.class, SnapshotCommand.class},
         commandListHeading = "%nOther commands:%n",
         sortOptions = false)
 public final class ServerCommand implements Callable<Integer> {

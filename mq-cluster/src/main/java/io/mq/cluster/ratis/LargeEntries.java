@@ -72,7 +72,8 @@ final class LargeEntries implements LargeContents {
 
     private record Proposed(Path file, WeakReference<ByteString> content) {}
 
-    private LargeEntries(Disk disk, Path directory) {
+    /** Creates an instance that is fit only for reading. To write, use {@link #open}. */
+    LargeEntries(Disk disk, Path directory) {
         this.disk = disk;
         this.directory = directory;
     }

@@ -46,7 +46,7 @@ final class LogFiles {
     }
 
     /** @param last the index of the segment's last entry, or {@link #UNKNOWN} for an open segment */
-    private record Segment(Path file, long first, long last) {
+    record Segment(Path file, long first, long last) {
 
         private static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -88,7 +88,7 @@ final class LogFiles {
     }
 
     /** Returns the segment files of one log, oldest first. */
-    private List<Segment> segments(Path current) throws IOException {
+    List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
         for (Path file : disk.list(current)) {
             Segment segment = Segment.of(file);
@@ -184,7 +184,7 @@ final class LogFiles {
         }
     }
 
-    private static SegmentFrames framesOf(DiskFile file) throws IOException {
+    static SegmentFrames framesOf(DiskFile file) throws IOException {
         ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
         file.readFully(content, 0);
         return new SegmentFrames(content.array());

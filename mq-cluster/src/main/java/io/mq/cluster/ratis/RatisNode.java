@@ -174,7 +174,7 @@ public final class RatisNode implements Closeable {
     }
 
     /** Derives the Raft group id from the cluster id and the shard, so that two clusters never share a group. */
-    private static RaftGroupId group(UUID cluster, String shard) {
+    static RaftGroupId group(UUID cluster, String shard) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes((cluster + "/" + shard).getBytes(StandardCharsets.UTF_8)));
     }
 

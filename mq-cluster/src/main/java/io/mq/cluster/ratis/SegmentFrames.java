@@ -113,6 +113,12 @@ final class SegmentFrames {
         target[at] = (byte) rest;
     }
 
+    /** Returns the entry in the frame at this position. The frame must be valid. */
+    ByteBuffer entryAt(int position) {
+        Varint length = varintAt(position);
+        return ByteBuffer.wrap(content, position + length.bytes, (int) length.value);
+    }
+
     /** Returns the term of the entry at this position. The frame must be valid. */
     long termAt(int position) {
         int at = position + varintAt(position).bytes;

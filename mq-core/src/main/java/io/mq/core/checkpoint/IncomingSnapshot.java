@@ -177,7 +177,7 @@ public final class IncomingSnapshot {
     public static void finish(ShardDirectory directory, CheckpointStore store) throws IOException {
         Disk disk = directory.disk();
         Path root = directory.incoming();
-        if (!disk.exists(root.resolve(COMPLETE))) {
+        if (!isAccepted(directory)) {
             return;
         }
         if (!disk.exists(root.resolve(CLEARED))) {
@@ -191,6 +191,11 @@ public final class IncomingSnapshot {
         disk.delete(root.resolve(COMPLETE));
         disk.forceDirectory(root);
         disk.deleteTree(root);
+    }
+
+    /** Returns whether an installation has begun and not finished. */
+    public static boolean isAccepted(ShardDirectory directory) throws IOException {
+        return directory.disk().exists(directory.incoming().resolve(COMPLETE));
     }
 
     private static void move(ShardDirectory directory, Path segments) throws IOException {

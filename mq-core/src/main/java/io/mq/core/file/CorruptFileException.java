@@ -9,6 +9,11 @@ import java.nio.file.Path;
  */
 public final class CorruptFileException extends IOException {
 
+    /** What to do about damage that stops a start. */
+    public static final String ADVICE =
+            "in a cluster with a healthy majority, start this node with an empty data directory; otherwise stop it and run 'mq recover --data-dir DIR --dry-run' to see what can be saved";
+
+    private final String finding;
     private final String place;
 
     public CorruptFileException(Path file, long position, String damage) {
@@ -23,9 +28,15 @@ public final class CorruptFileException extends IOException {
 
     private CorruptFileException(Path file, String place) {
         super(
-                "%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage, and keep a copy of the data directory as it is before you restore anything from a backup"
-                        .formatted(file, place));
+                "%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage; %s"
+                        .formatted(file, place, ADVICE));
+        this.finding = file + place;
         this.place = place;
+    }
+
+    /** Returns the message without the advice. */
+    public String finding() {
+        return finding;
     }
 
     /** Returns the position and description of the corruption, without the file name and the advice. */

@@ -39,7 +39,7 @@ final class JournalBlock {
 
     private static final int MAGIC = 'M' | 'Q' << 8 | 'J' << 16 | 1 << 24;
     private static final int CRC_AT = 4;
-    private static final int SALT_AT = 8;
+    static final int SALT_AT = 8;
     private static final int FIRST_INDEX_AT = 16;
     private static final int LENGTH_AT = 24;
     private static final int KIND_AT = 28;

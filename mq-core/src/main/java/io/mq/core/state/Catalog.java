@@ -245,7 +245,7 @@ public final class Catalog implements StatePart {
     }
 
     /** Returns a checkpoint's topics, joined with their placements and lifetimes from the other tables. */
-    static List<Topic> topicsOf(StateImage image) {
+    public static List<Topic> topicsOf(StateImage image) {
         return image.rows(TOPICS).values().stream()
                 .map(topic -> topic.with(image.rows(Placements.BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
                 .map(topic -> topic.with(

@@ -67,9 +67,13 @@ public final class DelayIndexes implements StatePart, LogUser {
 
     private long schedule(ScheduleCommand command) throws IOException {
         long baseOffset = append(command.log(), command.batch());
-        byLog.computeIfAbsent(command.log(), DelayIndex::new)
-                .add(baseOffset, command.batch().count(), command.dueAt());
+        add(command.log(), baseOffset, command.batch().count(), command.dueAt());
         return baseOffset;
+    }
+
+    /** Schedules messages that are already in a side log. Outside a command, only an offline recovery may call this. */
+    public void add(PartitionId log, long baseOffset, int count, long dueAt) {
+        byLog.computeIfAbsent(log, DelayIndex::new).add(baseOffset, count, dueAt);
     }
 
     private boolean store(StoreDueTimesCommand command) throws IOException {

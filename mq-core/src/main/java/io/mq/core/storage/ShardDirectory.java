@@ -23,7 +23,7 @@ public record ShardDirectory(Disk disk, Path root, int shard) {
      * Topic names are cut to this length in directory names, so that the name plus the topic id fits the usual file
      * system limit of 255 bytes.
      */
-    private static final int TOPIC_NAME_CHARS_MAX = 200;
+    public static final int TOPIC_NAME_CHARS_MAX = 200;
 
     private static final Pattern TOPIC_DIRECTORY = Pattern.compile("[A-Za-z0-9._-]+-([1-9][0-9]{0,8})");
 

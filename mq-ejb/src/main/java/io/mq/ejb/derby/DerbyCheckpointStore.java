@@ -34,7 +34,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     static final String DATABASE = "derby";
 
     /** The Derby table for each {@link StateTable}. */
-    private static final List<CheckpointTable<?, ?>> TABLES = List.of(
+    static final List<CheckpointTable<?, ?>> TABLES = List.of(
             new TopicTable(),
             new PartitionLogTable(),
             new ProducerTable(),
@@ -140,12 +140,18 @@ public final class DerbyCheckpointStore implements CheckpointStore {
         }
     }
 
-    static StateImage load(Connection connection) throws SQLException {
+    /** Returns an image without rows. */
+    static StateImage loadPosition(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery("SELECT applied_term, applied_index, next_topic_id FROM checkpoint")) {
             row.next();
-            StateImage image = new StateImage(new LogPosition(row.getLong(1), row.getLong(2)), row.getInt(3));
+            return new StateImage(new LogPosition(row.getLong(1), row.getLong(2)), row.getInt(3));
+        }
+    }
+
+    static StateImage load(Connection connection) throws SQLException {
+        StateImage image = loadPosition(connection);
             int schema = Schema.version(connection);
             for (CheckpointTable<?, ?> table : TABLES) {
                 if (table.since() <= schema) {
@@ -153,7 +159,6 @@ public final class DerbyCheckpointStore implements CheckpointStore {
                 }
             }
             return image;
-        }
     }
 
     @Override

@@ -36,7 +36,8 @@ final class DerbyDatabase implements Closeable {
     private final Path directory;
     private final EmbeddedDataSource source;
 
-    private DerbyDatabase(Path directory) {
+    /** Refers to a database without checking or creating it. */
+    DerbyDatabase(Path directory) {
         this.directory = directory;
         this.source = sourceOf(directory);
     }

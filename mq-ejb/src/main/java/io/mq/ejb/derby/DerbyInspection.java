@@ -46,7 +46,7 @@ final class DerbyInspection {
      * Copies the database without its file permissions. Derby must be able to write to the copy even if the source is a
      * read-only backup.
      */
-    private static Path copy(Path database, Path target) throws IOException {
+    static Path copy(Path database, Path target) throws IOException {
         Path source = database.toRealPath();
         for (Path path : DerbyDatabase.tree(source, Comparator.naturalOrder())) {
             Path copy = target.resolve(source.relativize(path));

@@ -1,0 +1,148 @@
+package io.mq.core.broker.recover;
+
+import io.mq.batch.RecordBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * Works out the offsets of one log's batches in the journal. The journal does not record offsets, so without a replay
+ * they follow only from finding the neighbouring batches in the segments.
+ *
+ * <pre>
+ * journal    a b c d e f
+ * segments   a . . d         b and c fill the gap if their counts add up to it; e and f are appended
+ * </pre>
+ */
+final class BatchMatcher {
+
+    /** How long before the journal's first batch the original of a producer's retry is looked for. */
+    private static final long RETRY_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** Batches get their time before they are ordered, so a later batch can be this much older. */
+    private static final long REORDERING_MILLIS = 1000;
+
+    private final List<Journaled> batches = new ArrayList<>();
+    private final Set<Fingerprint> idempotent = new HashSet<>();
+
+    /** A batch in the journal. */
+    static final class Journaled {
+        private final Fingerprint fingerprint;
+        private final long timeMillis;
+        private final boolean isApplied;
+        private long offset = -1;
+        private boolean isMissing;
+
+        private Journaled(RecordBatch batch, boolean isApplied) {
+            this.fingerprint = Fingerprint.of(batch);
+            this.timeMillis = batch.appendTimeMillis();
+            this.isApplied = isApplied;
+        }
+
+        /** Returns the base offset, or -1 if the batch does not belong in the log. */
+        long offset() {
+            return offset;
+        }
+
+        boolean isMissing() {
+            return isMissing;
+        }
+    }
+
+    /** Equal for a batch and its retries, although a retry has another time and, if encrypted, other bytes. */
+    private record Fingerprint(long producer, long sequenceOrTime, int count, long content) {
+
+        static Fingerprint of(RecordBatch batch) {
+            boolean hasProducer = batch.producerId() != 0;
+            if (hasProducer && batch.isEncrypted()) {
+                return new Fingerprint(batch.producerId(), batch.baseSequence(), batch.count(), batch.producerEpoch());
+            }
+            CRC32C crc = new CRC32C();
+            crc.update(batch.bytes().position(RecordBatch.HEADER_BYTES));
+            return new Fingerprint(batch.producerId(), hasProducer ? batch.baseSequence() : batch.appendTimeMillis(), batch.count(), crc.getValue());
+        }
+    }
+
+    /** @param isApplied whether the log's recorded end already accounts for the batch */
+    Journaled add(RecordBatch batch, boolean isApplied) {
+        Journaled added = new Journaled(batch, isApplied);
+        if (batch.producerId() == 0 || idempotent.add(added.fingerprint)) {
+            batches.add(added);
+        }
+        return added;
+    }
+
+    /** Sets the offsets of the added batches. */
+    void match(LogRepair log) throws IOException {
+        findStored(log);
+        List<Range> gaps = log.missing();
+        List<Journaled> pending = new ArrayList<>();
+        long next = log.known().start();
+        boolean hasMatch = false;
+        for (Journaled batch : batches) {
+            if (batch.offset < 0) {
+                pending.add(batch);
+            } else if (batch.offset >= next) {
+                fill(pending, new Range(next, batch.offset), gaps);
+                pending.clear();
+                next = batch.offset + batch.fingerprint.count;
+                hasMatch = true;
+            }
+        }
+        long end = log.known().end();
+        // Without a match, the journal may begin where the stored batches end.
+        long tailStart = hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
+        boolean isAligned = fill(pending, new Range(tailStart, end), gaps) || (hasMatch && next == end);
+        // An old batch that no local segment has was probably tiered or deleted by retention.
+        long timeMin = isAligned ? Long.MIN_VALUE : log.maxTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
+        place(pending.stream().filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin).toList(), end);
+    }
+
+    private void findStored(LogRepair log) throws IOException {
+        Map<Fingerprint, List<Long>> offsets = new HashMap<>();
+        Map<Fingerprint, List<Journaled>> wanted = batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
+        long oldest = batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
+        log.forEachBatchSince(oldest - RETRY_MILLIS, stored -> {
+            Fingerprint fingerprint = Fingerprint.of(stored);
+            if (wanted.containsKey(fingerprint)) {
+                offsets.computeIfAbsent(fingerprint, first -> new ArrayList<>()).add(stored.baseOffset());
+            }
+        });
+        // Equal messages can be published within a millisecond. Any surplus in the segments precedes the journal.
+        offsets.forEach((fingerprint, found) -> {
+            Iterator<Journaled> equal = wanted.get(fingerprint).iterator();
+            found.stream().skip(Math.max(0, found.size() - wanted.get(fingerprint).size())).forEach(offset -> equal.next().offset = offset);
+        });
+    }
+
+    /** Puts the first batches into a gap if they fit it exactly, and no applied batch is left over. */
+    private static boolean fill(List<Journaled> batches, Range range, List<Range> gaps) {
+        int used = 0;
+        long count = 0;
+        while (used < batches.size() && (count < range.count() || batches.get(used).isApplied)) {
+            count += batches.get(used++).fingerprint.count;
+        }
+        boolean fits = count == range.count() && gaps.contains(range);
+        if (fits) {
+            place(batches.subList(0, used), range.start());
+        }
+        return fits;
+    }
+
+    private static void place(List<Journaled> batches, long firstOffset) {
+        long offset = firstOffset;
+        for (Journaled batch : batches) {
+            batch.offset = offset;
+            batch.isMissing = true;
+            offset += batch.fingerprint.count;
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.mq.core.broker.recover;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.LogState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Rewrites one log on the overlay, so that each segment has only intact batches with consecutive offsets. */
+final class LogRepair {
+
+    private static final String SUFFIX = ".log";
+    private static final int COPY_BYTES = 1 << 20;
+
+    private final OverlayDisk disk;
+    private final Path directory;
+    private final int segmentBytes;
+    private final LogState recorded;
+    private final NavigableMap<Long, Run> segments = new TreeMap<>();
+    private List<TieredSegment> tiered = List.of();
+
+    /** The offsets that the log is known to have had. */
+    private long knownStart;
+
+    private long knownEnd;
+    private long withoutKey;
+    private long fromJournal;
+
+    /** Intact batches that are adjacent in a file and in their offsets. */
+    private record Run(Range offsets, long position, int bytes, long maxTimeMillis, boolean isEncrypted) {
+
+        static Run of(RecordBatch batch, long position) {
+            return new Run(new Range(batch.baseOffset(), batch.nextOffset()), position, batch.sizeInBytes(), batch.appendTimeMillis(), batch.isEncrypted());
+        }
+
+        boolean continuesWith(RecordBatch batch) {
+            return offsets.end() == batch.baseOffset() && isEncrypted == batch.isEncrypted();
+        }
+
+        Run with(RecordBatch batch) {
+            return new Run(new Range(offsets.start(), batch.nextOffset()), position, bytes + batch.sizeInBytes(), Math.max(maxTimeMillis, batch.appendTimeMillis()), isEncrypted);
+        }
+    }
+
+    /**
+     * @param recorded the log's state before the repair
+     * @param withoutKey the number of lost messages that are intact, but whose topic key is lost
+     * @param fromJournal the number of messages that were copied from the journal outside the replay
+     */
+    record Result(LogState recorded, LogState state, List<TieredSegment> tiered, List<Range> lost, long withoutKey, long fromJournal) {
+
+        List<Range> kept() {
+            return new Range(state.start(), state.end()).without(lost);
+        }
+    }
+
+    LogRepair(OverlayDisk disk, Path directory, int segmentBytes, LogState recorded) {
+        this.disk = disk;
+        this.directory = directory;
+        this.segmentBytes = segmentBytes;
+        this.recorded = recorded;
+        this.knownStart = recorded.start();
+        this.knownEnd = recorded.end();
+    }
+
+    static boolean isSegment(Path file) {
+        return file.getFileName().toString().matches("0\\d{19}\\.log");
+    }
+
+    static Path segment(Path directory, long baseOffset) {
+        return directory.resolve(NumberedFile.name(baseOffset, SUFFIX));
+    }
+
+    private Path file(long baseOffset) {
+        return segment(directory, baseOffset);
+    }
+
+    /** Verifies every batch, and splits the segments at the unusable ones. */
+    void scan(Predicate<RecordBatch> hasKey) throws IOException {
+        List<Path> files = disk.list(directory).stream().filter(LogRepair::isSegment).toList();
+        for (int i = 0; i < files.size(); i++) {
+            long limit = i + 1 < files.size() ? NumberedFile.numberOf(files.get(i + 1)) : Long.MAX_VALUE;
+            Deque<Run> runs = new ArrayDeque<>();
+            long end = SegmentSalvage.scan(disk, files.get(i), limit, (batch, position) -> {
+                Run last = runs.peekLast();
+                if (!hasKey.test(batch)) {
+                    withoutKey += batch.count();
+                } else if (last != null && last.continuesWith(batch) && last.position + last.bytes == position) {
+                    runs.add(runs.removeLast().with(batch));
+                } else {
+                    runs.add(Run.of(batch, position));
+                }
+            });
+            knownEnd = Math.max(knownEnd, end);
+            split(files.get(i), runs);
+        }
+    }
+
+    private void split(Path source, Collection<Run> runs) throws IOException {
+        for (Run run : runs) {
+            segments.put(run.offsets.start(), run);
+            Path target = file(run.offsets.start());
+            if (run.position > 0 || !target.equals(source)) {
+                try (DiskFile in = disk.open(source); DiskFile out = target.equals(source) ? disk.open(target) : disk.create(target)) {
+                    copy(in, run.position, run.bytes, out);
+                }
+            }
+        }
+        Run first = segments.get(NumberedFile.numberOf(source));
+        if (first == null) {
+            disk.delete(source);
+        } else if (first.bytes < disk.size(source)) {
+            disk.resize(source, first.bytes);
+        }
+    }
+
+    /** Copies part of a file to the start of another. */
+    static void copy(DiskFile in, long position, long bytes, DiskFile out) throws IOException {
+        for (long done = 0; done < bytes; done += COPY_BYTES) {
+            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(COPY_BYTES, bytes - done));
+            in.readFully(chunk, position + done);
+            out.writeFully(chunk.flip(), done);
+        }
+    }
+
+    /** Records that retention had deleted the messages before an offset. */
+    void expireBefore(long offset) {
+        // The command states what retention wanted. Stored messages may have been kept for a queue.
+        knownStart = Math.max(knownStart, Math.min(offset, firstStored().orElse(offset)));
+        knownEnd = Math.max(knownEnd, knownStart);
+    }
+
+    /** Records that the log had reached an end offset. */
+    void reached(long end) {
+        knownEnd = Math.max(knownEnd, end);
+    }
+
+    /** Uses the newest contiguous series of these objects, because a log cannot have a gap between tiered segments. */
+    void useTiered(List<TieredSegment> objects) {
+        NavigableMap<Long, TieredSegment> byEnd = new TreeMap<>();
+        objects.stream().filter(object -> object.endOffset() > Math.max(knownStart, object.baseOffset())).forEach(object -> byEnd.merge(object.endOffset(), object, (a, b) -> a.isEncrypted() ? a : b));
+        if (byEnd.isEmpty()) {
+            return;
+        }
+        Deque<TieredSegment> series = new ArrayDeque<>();
+        for (TieredSegment next = byEnd.lastEntry().getValue(); next != null; next = byEnd.get(next.baseOffset())) {
+            series.addFirst(next);
+        }
+        long localStart = Math.max(knownStart, firstStored().orElse(Long.MAX_VALUE));
+        boolean hasMoreLocally = localStart < series.getFirst().baseOffset() && new Range(localStart, byEnd.lastKey()).without(stored()).isEmpty();
+        tiered = hasMoreLocally ? List.of() : List.copyOf(series);
+        knownEnd = Math.max(knownEnd, byEnd.lastKey());
+    }
+
+    private List<Range> stored() {
+        return Stream.concat(segments.values().stream().map(Run::offsets), tiered.stream().map(object -> new Range(object.baseOffset(), object.endOffset())))
+                .filter(range -> range.end() > knownStart).toList();
+    }
+
+    private OptionalLong firstStored() {
+        return stored().stream().mapToLong(Range::start).min();
+    }
+
+    Range known() {
+        return new Range(knownStart, knownEnd);
+    }
+
+    List<Range> missing() {
+        return known().without(stored());
+    }
+
+    long maxTimeMillis() {
+        return LongStream.concat(segments.values().stream().mapToLong(Run::maxTimeMillis), tiered.stream().mapToLong(TieredSegment::maxTimeMillis)).reduce(recorded.maxTimeMillis(), Math::max);
+    }
+
+    boolean endsInTier() {
+        return !tiered.isEmpty() && tiered.get(tiered.size() - 1).endOffset() == knownEnd;
+    }
+
+    /** Visits at least the local batches that were appended since the given time. */
+    void forEachBatchSince(long timeMillis, Consumer<RecordBatch> visitor) throws IOException {
+        for (Run run : segments.values()) {
+            if (run.maxTimeMillis >= timeMillis) {
+                SegmentSalvage.scan(disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> visitor.accept(batch));
+            }
+        }
+    }
+
+    /** Stores a batch from the journal at offsets that no segment has. */
+    void insert(RecordBatch batch, long baseOffset) throws IOException {
+        batch.stamp(baseOffset, 0);
+        boolean followsTier = !tiered.isEmpty() && tiered.get(tiered.size() - 1).endOffset() == baseOffset;
+        Run run = Optional.ofNullable(segments.lowerEntry(baseOffset)).map(Map.Entry::getValue)
+                .filter(before -> !followsTier && before.continuesWith(batch) && before.bytes <= segmentBytes - batch.sizeInBytes())
+                .map(before -> before.with(batch))
+                .orElseGet(() -> Run.of(batch, 0));
+        segments.put(run.offsets.start(), run);
+        disk.resize(file(run.offsets.start()), run.bytes);
+        try (DiskFile out = disk.open(file(run.offsets.start()))) {
+            out.writeFully(batch.bytes(), run.bytes - batch.sizeInBytes());
+        }
+        knownEnd = Math.max(knownEnd, batch.nextOffset());
+        fromJournal += batch.count();
+    }
+
+    /** @param mayShrink whether offsets that are lost at the end may be assigned again, which avoids a gap */
+    Result finish(boolean mayShrink) throws IOException {
+        long start = Math.max(knownStart, tiered.isEmpty() ? firstStored().orElse(knownEnd) : tiered.get(0).baseOffset());
+        long end = mayShrink ? stored().stream().mapToLong(Range::end).max().orElse(knownEnd) : knownEnd;
+        long localStart = tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
+        Set<Range> objects = tiered.stream().map(object -> new Range(object.baseOffset(), object.endOffset())).collect(Collectors.toSet());
+        for (Run run : List.copyOf(segments.values())) {
+            // Readers prefer a local copy to its object, so an incomplete copy must go.
+            if (run.offsets.end() <= localStart && !objects.contains(run.offsets)) {
+                segments.remove(run.offsets.start());
+                disk.delete(file(run.offsets.start()));
+            }
+        }
+        if (localStart < end && (segments.isEmpty() || segments.firstKey() > localStart)) {
+            // A log opens only if it has a file at the end of its tiered part.
+            disk.resize(file(localStart), 0);
+        }
+        Run active = segments.get(recorded.activeBase());
+        boolean staysActive = active != null && end == recorded.end() && active.offsets.end() == end && localStart < end;
+        LogState state = new LogState(start, end, staysActive ? recorded.activeBase() : end, staysActive ? active.bytes : 0, maxTimeMillis());
+        return new Result(recorded, state, tiered, missing(), withoutKey, fromJournal);
+    }
+}

@@ -1,0 +1,74 @@
+package io.mq.core.broker.recover;
+
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotRepository;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StateImageCodec;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Reads what the node had put into the object store before the recovery. */
+record OldHistory(ObjectStore store, History history) {
+
+    /** The value of {@code --history} that ignores the store. */
+    static final String NONE = "none";
+
+    /** Finds the history of a node that has lost the id. Refuses to choose among several. */
+    static Optional<OldHistory> guess(ObjectStore store) throws IOException {
+        Set<String> ids = new TreeSet<>();
+        store.list("", (key, bytes) -> {
+            if (key.matches("[0-9a-f]{12}/.*")) {
+                ids.add(key.substring(0, key.indexOf('/')));
+            }
+        });
+        if (ids.size() > 1) {
+            throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the node's history id is lost, and the object store has several: %s; choose one with --history (a snapshot's id in 'mq snapshot list' begins with it), or ignore the store with --history none".formatted(String.join(", ", ids)));
+        }
+        return ids.stream().findFirst().map(id -> new OldHistory(store, History.parse(id)));
+    }
+
+    /** Returns the shard's state in the newest snapshot that has a readable image of it. */
+    Optional<StateImage> newestImage(int shard, RecoveryReport report) throws IOException {
+        SnapshotRepository repository = new SnapshotRepository(store);
+        for (SnapshotId id : repository.ids(history)) {
+            try {
+                Manifest manifest = repository.read(id);
+                if (shard >= manifest.shards().size()) {
+                    break;
+                }
+                StoredObject image = manifest.shards().get(shard).image();
+                ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(image.bytes()));
+                image.download(store, history, (bytes, position) -> content.put(bytes));
+                report.found("Shard %d: missing state is taken from snapshot %s of %s.".formatted(shard, id, manifest.summary().time()));
+                return Optional.of(StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(content.array()))));
+            } catch (CorruptObjectException | NoSuchObjectException e) {
+                report.found("Snapshot %s cannot be used: %s.".formatted(id, e.getMessage()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    Map<PartitionId, List<TieredSegment>> tiered() throws IOException {
+        return history.list(store, TieredSegment.PREFIX).entrySet().stream()
+                .flatMap(object -> TieredSegment.parse(object.getKey(), object.getValue()).stream())
+                .collect(Collectors.groupingBy(TieredSegment::partition));
+    }
+}

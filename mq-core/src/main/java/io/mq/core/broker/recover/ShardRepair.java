@@ -1,0 +1,245 @@
+package io.mq.core.broker.recover;
+
+import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.DeleteGroupRecordCommand;
+import io.mq.core.command.PlacedAppendCommand;
+import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.PutGroupRecordCommand;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.ScheduleCommand;
+import io.mq.core.command.SeekCommand;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.message.Names;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicKey;
+import io.mq.core.state.Backlogs;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.DelayIndex;
+import io.mq.core.state.DelayIndexes;
+import io.mq.core.state.Generations;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.Logs;
+import io.mq.core.state.ProducerStates;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.TopicKeys;
+import io.mq.core.storage.LogState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/** Repairs a shard's logs, and then fits the rest of its state to them. The shard's topics must be final. */
+final class ShardRepair {
+
+    /** The stranded commands that mean the same whatever was lost before them. */
+    private static final Set<Class<?>> INDEPENDENT = Set.of(PutAccessEntryCommand.class, DeleteAccessEntryCommand.class, PutGroupRecordCommand.class, DeleteGroupRecordCommand.class, DeleteGroupCommand.class, SeekCommand.class, UseMasterKeyCommand.class, RaiseLevelCommand.class);
+
+    private final OverlayDisk disk;
+    private final ShardDraft shard;
+    private final RecoveryReport report;
+    private final Map<PartitionId, LogRepair> logs = new TreeMap<>();
+    private final Map<PartitionId, LogRepair.Result> results = new TreeMap<>();
+    private final List<Scheduled> scheduled = new ArrayList<>();
+
+    private record Scheduled(PartitionId log, Range offsets, long dueAt) {}
+
+    ShardRepair(OverlayDisk disk, ShardDraft shard, RecoveryReport report) {
+        this.disk = disk;
+        this.shard = shard;
+        this.report = report;
+    }
+
+    /**
+     * @param objects the tiered segments that the object store has
+     * @return the segments to copy aside, because the state no longer keeps retention from deleting their messages
+     */
+    List<Path> run(Map<PartitionId, List<TieredSegment>> objects) throws IOException {
+        scan(objects);
+        takeBatchesFromJournal();
+        for (Map.Entry<PartitionId, LogRepair> log : logs.entrySet()) {
+            // Queue state refers to side logs and dead letters, and must never find other messages at those offsets.
+            boolean isReferredTo = log.getKey().isSide() || topic(log.getKey()).name().endsWith(Names.DEAD_LETTER_SUFFIX);
+            results.put(log.getKey(), log.getValue().finish(!isReferredTo));
+        }
+        fitTables();
+        shard.change(state -> {
+            state.completeRecovery();
+            scheduled.forEach(batch -> state.delayIndexes().add(batch.log, batch.offsets.start(), (int) batch.offsets.count(), batch.dueAt));
+            shard.forEachStranded(command -> applyStranded(state, command));
+            results.forEach((log, result) -> forgetLostMessages(state, log, result));
+            report.scheduledKept(state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
+        });
+        results.forEach((log, result) -> report.log(topic(log), log, result, shard.isComplete()));
+        List<Path> unprotected = new ArrayList<>();
+        for (PartitionId log : results.keySet()) {
+            if (log.isSide() && (!shard.isComplete() || !isIntact(log) || !isIntact(log.main()))) {
+                unprotected.addAll(disk.list(shard.directory().partition(topic(log), log)));
+            }
+        }
+        return unprotected;
+    }
+
+    private boolean isIntact(PartitionId log) {
+        LogRepair.Result result = results.get(log);
+        return result == null || (result.lost().isEmpty() && result.state().end() == result.recorded().end());
+    }
+
+    private Topic topic(PartitionId log) {
+        return shard.image().rows(Catalog.TOPICS).get(log.topicId());
+    }
+
+    private boolean hasKey(RecordBatch batch) {
+        return !batch.isEncrypted() || shard.image().rows(TopicKeys.KEYS).containsKey(EncryptedBatch.keyId(batch));
+    }
+
+    private void scan(Map<PartitionId, List<TieredSegment>> objects) throws IOException {
+        StateImage image = shard.image();
+        Set<Integer> withKey = image.rows(TopicKeys.KEYS).values().stream().map(TopicKey::topicId).collect(Collectors.toSet());
+        for (Topic topic : Catalog.topicsOf(image)) {
+            for (PartitionId id : topic.logs().filter(log -> topic.shardOf(log.main().partition()) == shard.number()).toList()) {
+                LogRepair log = new LogRepair(disk, shard.directory().partition(topic, id), topic.segmentBytes(), image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW));
+                log.scan(this::hasKey);
+                List<TieredSegment> listed = objects.getOrDefault(id, List.of()).stream().filter(object -> !object.isEncrypted() || withKey.contains(topic.id())).toList();
+                log.useTiered(listed.stream().filter(object -> !shard.isComplete() || object.equals(image.rows(Logs.TIERED).get(object.place()))).toList());
+                logs.put(id, log);
+            }
+        }
+        shard.forEachStranded(command -> {
+            if (command instanceof AdvanceLogStartCommand advance && logs.containsKey(advance.partition())) {
+                logs.get(advance.partition()).expireBefore(advance.logStart());
+            } else if (command instanceof PlacedAppendCommand placed && logs.containsKey(placed.partition())) {
+                logs.get(placed.partition()).reached(RecordBatch.wrap(placed.header()).nextOffset());
+            }
+        });
+    }
+
+    /** Reads the journal twice, so that only the missing batches are held in memory. */
+    private void takeBatchesFromJournal() throws IOException {
+        Set<PartitionId> suspect = logs.keySet().stream().filter(log -> !shard.isComplete() || !logs.get(log).missing().isEmpty()).collect(Collectors.toSet());
+        if (suspect.isEmpty()) {
+            return;
+        }
+        Function<Command<?>, Optional<JournaledBatch>> batchOf = command -> JournaledBatch.of(command).filter(found -> suspect.contains(found.log()) && hasKey(found.batch()));
+        Map<PartitionId, BatchMatcher> matchers = new HashMap<>();
+        Deque<BatchMatcher.Journaled> matches = new ArrayDeque<>();
+        shard.read((index, commands) -> commands.forEach(command -> batchOf.apply(command).ifPresent(found ->
+                matches.add(matchers.computeIfAbsent(found.log(), log -> new BatchMatcher()).add(found.batch(), index <= shard.appliedIndex())))));
+        for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
+            matcher.getValue().match(logs.get(matcher.getKey()));
+        }
+        shard.read((index, commands) -> {
+            for (Command<?> command : commands) {
+                Optional<JournaledBatch> found = batchOf.apply(command);
+                if (found.isEmpty()) {
+                    continue;
+                }
+                BatchMatcher.Journaled match = matches.remove();
+                if (match.isMissing()) {
+                    logs.get(found.get().log()).insert(found.get().batch(), match.offset());
+                }
+                if (command instanceof ScheduleCommand schedule && index > shard.appliedIndex() && match.offset() >= 0) {
+                    scheduled.add(new Scheduled(schedule.log(), new Range(match.offset(), match.offset() + schedule.batch().count()), schedule.dueAt()));
+                }
+            }
+        });
+    }
+
+    private void fitTables() {
+        results.entrySet().removeIf(log -> log.getKey().isSide() && log.getValue().state().end() == 0);
+        shard.edit(Logs.LOGS, rows -> {
+            rows.clear();
+            results.forEach((log, result) -> rows.put(log, result.state()));
+        });
+        shard.edit(Logs.TIERED, rows -> {
+            rows.clear();
+            results.values().forEach(result -> result.tiered().forEach(object -> rows.put(object.place(), object)));
+        });
+        shard.edit(Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));
+        shard.edit(GroupOffsets.OFFSETS, rows -> {
+            rows.keySet().removeIf(key -> !results.containsKey(key.partition()));
+            rows.replaceAll((key, old) -> new GroupOffset(key.group(), key.partition(), clamp(key.partition(), old.offset()), old.metadata(), old.committedAt()));
+        });
+        shard.edit(Generations.LATEST, rows -> rows.keySet().retainAll(shard.image().rows(GroupOffsets.OFFSETS).keySet()));
+        shard.edit(ProducerStates.SEQUENCES, rows -> rows.keySet().removeIf(key -> !results.containsKey(key.partition()) || hasShrunk(key.partition()) || !shard.image().rows(ProducerStates.PRODUCERS).containsKey(key.producerId())));
+        shard.edit(DelayIndexes.PAGES, rows -> rows.keySet().removeIf(page -> !results.containsKey(page.partition())));
+        shard.edit(TopicKeys.KEYS, rows -> rows.values().removeIf(key -> !shard.image().rows(Catalog.TOPICS).containsKey(key.topicId())));
+    }
+
+    private long clamp(PartitionId log, long offset) {
+        return results.containsKey(log) ? Math.min(offset, results.get(log).state().end()) : offset;
+    }
+
+    private boolean hasShrunk(PartitionId log) {
+        return results.get(log).lost().stream().anyMatch(lost -> lost.end() > results.get(log).state().end() && lost.start() < results.get(log).recorded().end());
+    }
+
+    /** A queue without a backlog starts again at its oldest unsettled message. */
+    private boolean keepsBacklog(String group, PartitionId log) {
+        GroupOffset oldest = shard.image().rows(GroupOffsets.OFFSETS).get(new GroupOffset.Key(group, log));
+        if (oldest == null || !results.containsKey(log)) {
+            return false;
+        }
+        boolean isKept = !hasShrunk(log) && !hasLostStart(log, oldest.offset()) && !hasLostStart(log.side(SideLogKind.KEPT), 0);
+        if (!isKept) {
+            report.lost("The queue state of group '%s' in %s/%d. The group receives all messages from its oldest unsettled one again.".formatted(group, topic(log).name(), log.partition()));
+        }
+        return isKept;
+    }
+
+    private boolean hasLostStart(PartitionId log, long firstNeeded) {
+        LogRepair.Result result = results.get(log);
+        return result != null && result.state().start() > Math.max(firstNeeded, result.recorded().start());
+    }
+
+    private void applyStranded(ShardState state, Command<?> command) {
+        if (INDEPENDENT.contains(command.getClass())) {
+            ShardDraft.apply(state, command);
+        } else if (command instanceof CommitOffsetCommand commit) {
+            ShardDraft.apply(state, new CommitOffsetCommand(commit.group(), commit.partition(), clamp(commit.partition(), commit.offset()), commit.metadata(), commit.committedAt(), OptionalLong.empty()));
+        } else if (command instanceof ConfigureGroupCommand configure) {
+            ShardDraft.apply(state, new ConfigureGroupCommand(configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));
+        } else if (command instanceof UnscheduleCommand due) {
+            due.messages().forEach(message -> unschedule(state, message));
+        }
+    }
+
+    private void forgetLostMessages(ShardState state, PartitionId log, LogRepair.Result result) {
+        for (DelayIndex index : state.delayIndexes().of(log.main())) {
+            if (index.log().equals(log)) {
+                result.lost().forEach(lost -> LongStream.range(Math.max(lost.start(), index.firstWaiting()), lost.end()).forEach(offset -> unschedule(state, new Place(log, offset))));
+            }
+        }
+        if (hasLostStart(log, 0)) {
+            ShardDraft.apply(state, new AdvanceLogStartCommand(log, result.state().start()));
+        }
+    }
+
+    private static void unschedule(ShardState state, Place message) {
+        ShardDraft.apply(state, new UnscheduleCommand(message.log().main(), List.of(message), Optional.empty(), List.of()));
+    }
+}
