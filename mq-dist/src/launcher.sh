@@ -16,7 +16,7 @@ cache=${XDG_CACHE_HOME:-${HOME:-/dev/null}/.cache}/mq
 heap_percent=
 
 # The command line lists, completes and suggests these beside its own.
-commands=server,secure,inspect,bench,chaos
+commands=server,secure,inspect,recover,bench,chaos
 
 # provide server|cli|bench|chaos WORD: sees to it that a program is there, with what it needs for its first word.
 provide() {

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.Disk;
@@ -46,7 +47,7 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         load(disk, directory).ifPresent(found -> {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
-                    "the data directory %s belongs to node '%s' of a cluster, which would not receive what a standalone node writes; start it with --cluster-addr as before, or choose another --data-dir"
+                    "the data directory %s belongs to node '%s' of a cluster, which would not receive what a standalone node writes; start it with --cluster-addr as before, or choose another --data-dir. If the cluster is gone for good, run 'mq recover'"
                             .formatted(directory, found.nodeId()));
         });
     }
@@ -91,8 +92,8 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     StartupFailure.CORRUPT_DATA,
-                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; restore it, or move the data directory aside to let the node rejoin its cluster"
-                            .formatted(path),
+                    "%s is damaged: expected the keys cluster, node-id, peer-id and standing; %s"
+                            .formatted(path, CorruptFileException.ADVICE),
                     e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

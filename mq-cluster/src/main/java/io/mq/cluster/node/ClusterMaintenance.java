@@ -39,7 +39,7 @@ final class ClusterMaintenance {
             "this node is fetching a snapshot, because the Raft log no longer has the entries that it missed";
 
     private static final String LOG_IS_GONE =
-            "this node has lost its Raft log; start it with an empty data directory to fetch all data from the other nodes";
+            "this node has lost its Raft log; start it with an empty data directory to fetch all data from the other nodes; if the majority is lost for good, run 'mq recover --data-dir DIR'";
 
     private final ClusterConfig config;
     private final DataDirectory directory;

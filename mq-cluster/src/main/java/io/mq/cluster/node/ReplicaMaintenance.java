@@ -244,7 +244,7 @@ final class ReplicaMaintenance {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
             problem =
-                    "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress"
+                    "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress. Start the missing nodes; only if their data is lost for good, stop this node and run 'mq recover --data-dir DIR'"
                             .formatted(nodes(status));
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node is fetching the cluster's data before it becomes a member";

@@ -34,7 +34,7 @@ final class LogFiles {
     private static final Logger LOG = System.getLogger(LogFiles.class.getName());
 
     static final String ADVICE =
-            "start the node with an empty data directory while a majority of the other nodes is running";
+            "start the node with an empty data directory while a majority of the other nodes is running; if the majority is lost for good, run 'mq recover --data-dir DIR'";
 
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)(?:\\..*)?");
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");

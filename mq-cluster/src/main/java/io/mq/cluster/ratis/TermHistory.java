@@ -46,7 +46,7 @@ final class TermHistory {
                                 history.terms.put(Long.parseLong((String) index), Long.parseLong((String) term)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(
-                        "%s is damaged; start the node with an empty data directory while the other nodes are running"
+                        "%s is damaged; start the node with an empty data directory while the other nodes are running; if the majority is lost for good, run 'mq recover --data-dir DIR'"
                                 .formatted(file),
                         e);
             }

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.file.CorruptFileException;
 import java.util.EnumSet;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * than shard 0</td></tr>
  * <tr><td>{@code *.unfinished}</td><td>a {@link StartBlocker}</td></tr>
  * <tr><td>{@code tier-cache/}</td><td>segments downloaded from the object store; deleted at each start</td></tr>
+ * <tr><td>{@code set-aside/}</td><td>files that {@code mq recover} has replaced</td></tr>
  * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
  * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
  * runs</td></tr>
@@ -205,8 +207,8 @@ public final class DataDirectory implements Closeable {
     private static StartupException damaged(Path propertiesFile) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                "%s is damaged: expected the keys format and node-id; restore it from a copy"
-                        .formatted(propertiesFile));
+                "%s is damaged: expected the keys format and node-id; %s"
+                        .formatted(propertiesFile, CorruptFileException.ADVICE));
     }
 
     private static void requireNoUnrelatedFiles(Disk disk, Path root) throws IOException {
@@ -214,7 +216,7 @@ public final class DataDirectory implements Closeable {
         if (foreign.isPresent()) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "%s is not empty (%s) and has no %s, so it is not an mq data directory; choose another --data-dir, or restore that file if a node has stored its data here"
+                    "%s is not empty (%s) and has no %s, so it is not an mq data directory; choose another --data-dir, or restore that file or run 'mq recover' if a node has stored its data here"
                             .formatted(root, foreign.get().getFileName(), NODE_PROPERTIES));
         }
     }

@@ -1,5 +1,7 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.broker.recover.Readers;
+import java.util.Optional;
 import io.mq.core.broker.Inspection;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
@@ -84,6 +86,11 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     public static int inspect(String dataDirectory, PrintStream out, PrintStream errors) throws IOException {
         DerbySystem.discardLog();
         return Inspection.run(dataDirectory, DerbyInspection::read, out, errors);
+    }
+
+    /** Implements {@link Readers.Checkpoints#read}. */
+    public static Optional<Readers.Checkpoint> salvage(Path directory) throws IOException {
+        return DerbySalvage.read(directory);
     }
 
     private DerbyDatabase database() throws IOException, SQLException {

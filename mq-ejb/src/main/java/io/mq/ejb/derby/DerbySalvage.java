@@ -14,12 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the intact tables of a checkpoint database for {@code mq recover}, from a temporary copy. */
-public final class DerbySalvage {
+final class DerbySalvage {
 
     private DerbySalvage() {}
 
-    /** Implements {@link Readers.Checkpoints#read}. */
-    public static Optional<Readers.Checkpoint> read(Path directory) throws IOException {
+    static Optional<Readers.Checkpoint> read(Path directory) throws IOException {
         Path database = directory.resolve(DerbyCheckpointStore.DATABASE);
         if (Files.notExists(database)) {
             return Optional.empty();

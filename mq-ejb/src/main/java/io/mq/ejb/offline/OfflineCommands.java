@@ -34,6 +34,7 @@ public final class OfflineCommands {
             case "list" -> StoredSnapshots.task(StoredSnapshots::list);
             case "verify" -> StoredSnapshots.task(snapshots -> snapshots.verify(id, isDeep));
             case "restore" -> StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, id, isDeep, options.get("settings")));
+            case "recover" -> new RecoverTask(options);
             default -> throw new IllegalArgumentException("unknown command " + command);
         };
     }

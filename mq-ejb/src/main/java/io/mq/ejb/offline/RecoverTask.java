@@ -5,7 +5,7 @@ import io.mq.core.broker.recover.Readers;
 import io.mq.core.broker.recover.Recovery;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
-import io.mq.ejb.derby.DerbySalvage;
+import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public record RecoverTask(Map<String, String> options) implements OfflineContext
     public int run(OfflineContext context) throws IOException {
         Recovery.Options parsed = new Recovery.Options(Boolean.parseBoolean(options.get("dry-run")), this::confirm, options.getOrDefault("history", ""), options.getOrDefault("settings", ""));
         try (ObjectStore store = StoreConfig.from(context.configuration()).open(context.disk()).orElse(null)) {
-            Recovery.run(context, new Readers(DerbySalvage::read, RaftLogSalvage::read), Optional.ofNullable(store), parsed);
+            Recovery.run(context, new Readers(DerbyCheckpointStore::salvage, RaftLogSalvage::read), Optional.ofNullable(store), parsed);
         }
         return 0;
     }

@@ -36,7 +36,7 @@ import io.mq.core.objectstore.History;
  * <h2>Durability</h2>
  * No node starts in the directory between {@code begin} and {@code finish}. After a crash, the steps can be repeated.
  */
-final class NewIdentity {
+public final class NewIdentity {
 
     private final OfflineContext context;
     private final Disk disk;
@@ -56,7 +56,7 @@ final class NewIdentity {
      * Durably blocks starts. The marker records the new history, so that a repeated attempt finds the objects that an
      * interrupted one has copied.
      */
-    static NewIdentity begin(OfflineContext context, StartBlocker blocker) throws IOException {
+    public static NewIdentity begin(OfflineContext context, StartBlocker blocker) throws IOException {
         Disk disk = context.disk();
         Path marker = blocker.file(context.root());
         String recorded = disk.exists(marker) ? PropertiesFile.read(disk, marker).getProperty("history", "") : "";
@@ -70,7 +70,7 @@ final class NewIdentity {
     }
 
     /** Copies tiered segments into the new history. Does not use the store if there are none. */
-    void copyTiered(ObjectStore store, History source, List<StoredObject> objects) throws IOException {
+    public void copyTiered(ObjectStore store, History source, List<StoredObject> objects) throws IOException {
         if (objects.isEmpty()) {
             return;
         }
@@ -102,7 +102,7 @@ final class NewIdentity {
      *
      * @param images the state of the old node, by shard number
      */
-    void write(List<StateImage> images) throws IOException {
+    public void write(List<StateImage> images) throws IOException {
         BrokerPlatform platform = context.platform();
         for (int shard = 0; shard < images.size(); shard++) {
             StateImage fenced = Fencing.apply(images.get(shard), shard, platform.clock().instant());
@@ -139,7 +139,7 @@ final class NewIdentity {
     }
 
     /** Gives the files to the node's OS user, and durably allows starts. */
-    void finish() throws IOException {
+    public void finish() throws IOException {
         context.chown().accept(root);
         disk.delete(blocker.file(root));
         disk.forceDirectory(root);

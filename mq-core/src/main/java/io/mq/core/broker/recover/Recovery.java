@@ -34,6 +34,9 @@ public final class Recovery {
 
     private static final String PLAN = "recover.plan";
 
+    /** The file that {@link SignInGuard} checks. It is needed here even if the users are lost. */
+    private static final String SIGN_IN_MARKER = "restored-with-users";
+
     private final OfflineContext context;
     private final Disk disk;
     private final Path root;
@@ -122,7 +125,7 @@ public final class Recovery {
         plan.files().apply(disk, root);
         identity.write(plan.images());
         if (plan.isProtected()) {
-            SignInGuard.mark(disk, root);
+            disk.replace(root.resolve(SIGN_IN_MARKER), new byte[0]);
         }
         disk.delete(root.resolve(PLAN));
         disk.forceDirectory(root);

@@ -134,9 +134,8 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
     private StartupException refusal(String finding, Throwable cause) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                finding + "; nothing was deleted. Restore any files that were moved or replaced. Otherwise keep "
-                        + directory.root()
-                        + " as it is, and start on another --data-dir: a complete backup or, for a node of a cluster, an empty one",
+                finding + "; nothing was deleted. Restore any files that were moved or replaced. If that is impossible: "
+                        + CorruptFileException.ADVICE.replace("DIR", directory.root().toString()),
                 cause);
     }
 }

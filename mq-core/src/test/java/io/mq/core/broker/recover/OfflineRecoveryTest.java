@@ -1,0 +1,414 @@
+package io.mq.core.broker.recover;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.access.User;
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.offline.OfflineContext;
+import io.mq.core.broker.offline.SignInGuard;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.config.Configuration;
+import io.mq.core.file.DiskFullException;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.journal.EmptyJournal;
+import io.mq.core.message.Due;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.state.AccessState;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.StateTable;
+import io.mq.core.state.StateTables;
+import io.mq.core.state.StoreState;
+import io.mq.core.storage.LogInspection;
+import io.mq.core.storage.ShardDirectory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/** Damages the simulated disk of a broker, recovers it, and starts the broker again. */
+class OfflineRecoveryTest {
+
+    private static final Path ROOT = Path.of("/data");
+    private static final Path ORDERS = ROOT.resolve("shards/0/topics/orders-1/0");
+    private static final Path SEGMENT = LogRepair.segment(ORDERS, 0);
+    private static final User ALICE = new User("alice", Optional.of("hash"), Set.of("viewer"), "");
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private final Map<String, String> settings = new HashMap<>(Map.of("mq.data-dir", ROOT.toString(), "mq.checkpoint.interval", "1h"));
+    private SimulatedDisk disk = new SimulatedDisk();
+    private Optional<ObjectStore> store = Optional.empty();
+    private Optional<Readers.Checkpoint> checkpoint = Optional.empty();
+    private String history = "";
+    private BrokerFixture node;
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    private void newNode() {
+        node = new BrokerFixture(ROOT, disk);
+        settings.forEach(node::set);
+        store.ifPresent(node::withObjectStore);
+    }
+
+    private void start() {
+        newNode();
+        node.start().accessEntries().put(ALICE.toEntry(), Expected.NOTHING).join();
+        node.create("orders", 1);
+    }
+
+    private void publish(String... payloads) {
+        Stream.of(payloads).forEach(payload -> node.publish("orders", payload));
+    }
+
+    /** Takes a checkpoint, and leaves only later commands in the journal. */
+    private void restart() throws IOException {
+        node.close();
+        disk.deleteTree(ROOT.resolve("journal"));
+        new ShardDirectory(disk, ROOT, 0).lastStart().clear();
+        EmptyJournal.write(disk, ROOT.resolve("journal"), node.store().load().applied().index(), new Random(0));
+        node.start();
+    }
+
+    private void crash(Survival survival) throws IOException {
+        checkpoint = Optional.of(new Readers.Checkpoint(node.store().load(), Set.of()));
+        disk = disk.afterPowerCut(survival, new Random(0));
+        node.close();
+        newNode();
+    }
+
+    /** Stores m0 and m1 before the checkpoint, and m2 to m4 after it. */
+    private void fillAndCrash(Survival survival) throws IOException {
+        start();
+        publish("m0-text", "m1-text");
+        node.broker().groups().commit("billing", "orders", 0, 2, "").join();
+        restart();
+        publish("m2-text", "m3-text", "m4-text");
+        crash(survival);
+    }
+
+    private void assertAllMessages() {
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text", "m3-text", "m4-text");
+    }
+
+    private List<String> read(String topic, long offset) {
+        List<String> all = new ArrayList<>();
+        while (all.addAll(node.fetch(topic, 0, offset + all.size()))) {
+            // A fetch may end with its segment.
+        }
+        return all;
+    }
+
+    private Configuration configuration() {
+        return Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+    }
+
+    private String run(boolean isDryRun, boolean isConfirmed) throws IOException {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        BrokerPlatform platform = new BrokerPlatform(disk, () -> Instant.parse("2026-01-01T00:00:00Z"), System::nanoTime, new Random(99), () -> "recovered", BrokerListener.NONE, Leadership.ALONE);
+        Readers readers = new Readers(
+                directory -> node.store().load().equals(StateImage.EMPTY) ? checkpoint : Optional.of(new Readers.Checkpoint(node.store().load(), Set.of())),
+                (shard, cluster, position, visitor) -> Optional.empty());
+        Recovery.run(new OfflineContext(configuration(), platform, directory -> node.store(), out, out, path -> {}), readers, store, new Recovery.Options(isDryRun, () -> isConfirmed, history, ""));
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Also checks that the dry run changes nothing and reports the same. */
+    private String recover() throws IOException {
+        Map<Path, ByteBuffer> before = files();
+        String predicted = run(true, true);
+        assertThat(files()).isEqualTo(before);
+        String report = run(false, true);
+        assertThat(report).startsWith(predicted.substring(0, predicted.indexOf("This was a dry run")));
+        assertThat(LogInspection.inspect(disk, ORDERS)).allMatch(segment -> segment.damage().isEmpty());
+        node.start();
+        return report;
+    }
+
+    private Map<Path, ByteBuffer> files() {
+        return disk.files().stream().collect(Collectors.toMap(file -> file, file -> ByteBuffer.wrap(disk.content(file))));
+    }
+
+    private void damage(Path directory, String text) {
+        for (Path file : disk.list(directory)) {
+            int at = new String(disk.content(file), StandardCharsets.ISO_8859_1).indexOf(text);
+            if (at >= 0) {
+                disk.flipBit(file, 8L * at);
+            }
+        }
+    }
+
+    private void cut(int bytes) {
+        disk.setContent(SEGMENT, Arrays.copyOf(disk.content(SEGMENT), bytes));
+    }
+
+    private byte[] setAside(Path file) {
+        return disk.content(ROOT.resolve("set-aside/1").resolve(ROOT.relativize(file)));
+    }
+
+    private long committed() {
+        return node.broker().groups().commit("billing", "orders", 0, 0, "").join().offset();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Survival.class)
+    void soundDirectoryOnlyGetsANewIdentity(Survival survival) throws IOException {
+        fillAndCrash(survival);
+
+        assertThat(recover()).contains("orders/0: 5 messages, offsets 0-4\n", "Lost\n  Nothing.");
+        assertAllMessages();
+        assertThat(committed()).isEqualTo(2);
+        assertThat(node.broker().status().nodeId()).isEqualTo("recovered");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Survival.class)
+    void lostCheckpointIsRebuiltFromSegmentsAndJournal(Survival survival) throws IOException {
+        fillAndCrash(survival);
+        checkpoint = Optional.empty();
+        disk.createDirectories(ROOT.resolve("audit"));
+
+        assertThat(recover()).contains("checkpoint is missing", "settings of topic 'orders'", "mq secure");
+        assertAllMessages();
+        assertThat(node.store().load().rows(Catalog.TOPICS).get(1).config().retention()).contains(TopicConfig.FOREVER);
+        assertThatThrownBy(() -> SignInGuard.check(disk, configuration())).hasMessageContaining("sign-in");
+    }
+
+    @Test
+    void journalWithoutItsCheckpointYieldsEqualMessagesCommitsAndSchedules() throws IOException {
+        start();
+        publish("first");
+        restart();
+        publish("same", "same");
+        int stored = disk.content(SEGMENT).length;
+        publish("same");
+        node.broker().groups().commit("billing", "orders", 0, 3, "").join();
+        node.broker().batchPublisher().publish("orders", OptionalInt.of(0), RecordBatch.of(List.of(record("later"))), Optional.empty(), new Due.After(Duration.ofDays(1))).join();
+        node.create("empty", 3);
+        crash(Survival.EVERYTHING);
+        cut(stored);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).contains("1 copied from the journal");
+        assertThat(committed()).isEqualTo(3);
+        assertThat(node.fetch("empty", 2, 0)).isEmpty();
+        node.passTime(Duration.ofDays(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(read("orders", 0)).containsExactly("first", "same", "same", "same", "later"));
+    }
+
+    static List<StateTable<?, ?>> tables() {
+        return StateTables.ALL;
+    }
+
+    @ParameterizedTest
+    @MethodSource("tables")
+    void unreadableTableLosesNoOtherTable(StateTable<?, ?> table) throws IOException {
+        fillAndCrash(Survival.NOTHING);
+        StateImage image = checkpoint.orElseThrow().image();
+        Map<StateTable<?, ?>, Map<?, ?>> rest = new HashMap<>(image.tables());
+        rest.remove(table);
+        checkpoint = Optional.of(new Readers.Checkpoint(new StateImage(image.applied(), image.nextTopicId(), rest), Set.of(table)));
+
+        recover();
+
+        assertAllMessages();
+        assertThat(committed()).isEqualTo(table == GroupOffsets.OFFSETS ? 0 : 2);
+        assertThat(node.broker().accessEntries().policy().user("alice").isEmpty()).isEqualTo(table == AccessState.ENTRIES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MQF", "m2-text", "m3-text", "m4-text", "missing"})
+    void segmentsMakeUpForADamagedJournal(String place) throws IOException {
+        fillAndCrash(Survival.EVERYTHING);
+        damage(ROOT.resolve("journal"), place);
+        if (place.equals("missing")) {
+            disk.deleteTree(ROOT.resolve("journal"));
+        }
+
+        recover();
+
+        assertAllMessages();
+        assertThat(committed()).isEqualTo(2);
+    }
+
+    @Test
+    void truncatedSegmentLosesOnlyItsOwnMessages() throws IOException {
+        fillAndCrash(Survival.NOTHING);
+        cut(disk.content(SEGMENT).length / 2 + 3);
+        byte[] original = disk.content(SEGMENT);
+
+        assertThat(recover()).contains("4 messages, offsets 0, 2-4", "1 message, offset 1.", "to offset 2");
+        assertThat(read("orders", 2)).containsExactly("m2-text", "m3-text", "m4-text");
+        assertThat(setAside(SEGMENT)).isEqualTo(original);
+    }
+
+    @Test
+    void missingSegmentMovesTheStartOfTheLog() throws IOException {
+        fillAndCrash(Survival.NOTHING);
+        disk.deleteTree(ORDERS.getParent());
+
+        assertThat(recover()).contains("2 messages, offsets 0-1.");
+        assertThat(node.broker().topics().describe("orders").partitions().get(0).start()).isEqualTo(2);
+        assertThat(read("orders", 2)).hasSize(3);
+    }
+
+    private List<LeasedMessage> receive() {
+        return node.broker().queues().receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 10, Duration.ZERO).thenCompose(LeasedBatch::open).join();
+    }
+
+    @Test
+    void groupsReceiveNewMessagesAtOffsetsThatWereLostAtTheEnd() throws IOException {
+        start();
+        publish("one", "two");
+        node.broker().groups().commit("billing", "orders", 0, 2, "").join();
+        assertThat(receive()).hasSize(2);
+        restart();
+        crash(Survival.EVERYTHING);
+        cut(disk.content(SEGMENT).length - 1);
+
+        assertThat(recover()).contains("offset 1; new messages get", "queue state of group 'workers'");
+        assertThat(committed()).isEqualTo(1);
+        assertThat(node.publish("orders", "new").offset()).isEqualTo(1);
+        assertThat(receive().size() + receive().size()).isEqualTo(2);
+    }
+
+    @Test
+    void messagesWhoseKeyIsLostAreSetAside() throws IOException {
+        settings.put("mq.encryption.master-key", "5a".repeat(32));
+        fillAndCrash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        byte[] original = disk.content(SEGMENT);
+
+        assertThat(recover()).contains("topic key for 5");
+        assertThat(setAside(SEGMENT)).isEqualTo(original);
+        assertThat(node.publish("orders", "new").offset()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void storeSuppliesKeysUsersAndTieredSegments(boolean isCheckpointLost) throws IOException {
+        MemoryObjectStore objects = new MemoryObjectStore();
+        store = Optional.of(objects);
+        settings.putAll(Map.of("mq.encryption.master-key", "5a".repeat(32), "mq.checkpoint.interval", "100ms", "mq.retention.interval", "100ms"));
+        start();
+        node.broker().topics().create("cold", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1))).join();
+        node.publish("cold", "a".repeat(40_000));
+        String job = node.broker().snapshots().create(false).id();
+        await().atMost(SOON).until(() -> node.broker().snapshots().job(job).state() == SnapshotJob.State.SUCCEEDED);
+        node.publish("cold", "b".repeat(40_000));
+        node.passTime(Duration.ofHours(2));
+        node.publish("cold", "c".repeat(40_000));
+        await().atMost(SOON).until(() -> !disk.exists(LogRepair.segment(ROOT.resolve("shards/0/topics/cold-2/0"), 0)));
+        settings.put("mq.checkpoint.interval", "1h");
+        node.set("mq.checkpoint.interval", "1h");
+        restart();
+        crash(Survival.EVERYTHING);
+        String old = new History(StoreState.historyId(checkpoint.orElseThrow().image())).toString();
+        if (isCheckpointLost) {
+            checkpoint = Optional.empty();
+            assertThat(run(true, true)).contains("only history is used: " + old);
+            objects.objects.put("0123456789ab/staged/1", new byte[0]);
+            assertThatThrownBy(this::recover).hasMessageContainingAll("--history", old);
+            history = old;
+        } else {
+            store = Optional.empty();
+            assertThatThrownBy(this::recover).hasMessageContaining("--store-url");
+            store = Optional.of(objects);
+        }
+
+        assertThat(recover()).contains("cold/0: 3 messages", "tiered segments");
+        objects.objects.keySet().removeIf(key -> key.contains(old));
+        assertThat(read("cold", 0)).extracting(payload -> payload.charAt(0)).containsExactly('a', 'b', 'c');
+        assertThat(node.broker().accessEntries().policy().user("alice")).contains(ALICE);
+    }
+
+    @Test
+    void refusalsChangeNothing() throws IOException {
+        assertThatThrownBy(() -> run(false, true)).hasMessageContaining("not an mq data directory");
+        start();
+        assertThatThrownBy(() -> run(false, true)).hasMessageContaining("in use");
+        crash(Survival.EVERYTHING);
+        Map<Path, ByteBuffer> before = files();
+
+        assertThatThrownBy(() -> run(false, false)).hasMessageContaining("--yes");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Survival.class)
+    @Tag("slow")
+    void recoveryCanBeRepeatedAfterAFullDiskAndPowerCutAtEveryStep(Survival survival) throws IOException {
+        fillAndCrash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        damage(ORDERS, "m3-text");
+        SimulatedDisk damaged = disk;
+        boolean isInterrupted = true;
+        for (int step = 0; isInterrupted; step++) {
+            disk = damaged.afterPowerCut(Survival.EVERYTHING, new Random(step));
+            newNode();
+            AtomicInteger left = new AtomicInteger(step);
+            disk.setHook((operation, path) -> {
+                if (left.getAndDecrement() <= 0) {
+                    throw new DiskFullException(path, new IOException("No space left on device"));
+                }
+            });
+            isInterrupted = catchThrowable(() -> run(false, true)) != null;
+            assertThat(isInterrupted).isEqualTo(left.get() < 0);
+            StateImage saved = node.store().load();
+            disk = disk.afterPowerCut(survival, new Random(step));
+            newNode();
+            node.store().replace(saved);
+            if (isInterrupted) {
+                run(false, true);
+            }
+
+            node.start();
+            assertAllMessages();
+            assertThat(setAside(SEGMENT)).isEqualTo(damaged.content(SEGMENT));
+            damaged.list(ROOT.resolve("journal")).forEach(file -> assertThat(Arrays.equals(setAside(file), damaged.content(file))).isTrue());
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.mq.system.released;
+
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Recovers the data directories of released versions with the server jar, and starts a real node on the result. */
+class RecoverIT {
+
+    @TempDir
+    private Path work;
+
+    private String recover(ServerOptions options, int status, String... more) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java"), "-XX:TieredStopAtLevel=1", "-jar", options.jar().toString(), "recover", "--data-dir", options.dataDirectory().toString()));
+        words.addAll(List.of(more));
+        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(status);
+        return output;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.2.0, single-node", "0.3.0, cluster-node"})
+    void recoveredNodeServesAllDataOfTheRelease(String version, String archive) throws Exception {
+        Path recorded = Path.of("released", version);
+        ServerOptions options = ReleaseInspector.withoutSignIn(new ReleaseInspector(recorded, work).serverIn("node"));
+        DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
+
+        assertThat(recover(options, 2)).contains("Kept", "add --yes");
+        assertThat(recover(options, 0, "--yes")).contains("Recovered.").doesNotContain("damaged", "missing");
+
+        try (ServerProcess server = ServerProcess.start(options)) {
+            // The epochs differ, because a recovery fences the producers.
+            assertThat(Promises.read(recorded.resolve(archive + ".txt")).brokenBy(Contents.read(server))).allMatch(difference -> difference.contains("epoch"));
+            assertThat(recover(options, 3, "--dry-run")).contains("in use");
+        }
+    }
+}
