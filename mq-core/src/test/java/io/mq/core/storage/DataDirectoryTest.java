@@ -136,7 +136,7 @@ class DataDirectoryTest {
         stamp(content);
         StartupException refusal = refusal(disk);
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
-        assertThat(refusal).hasMessageContainingAll(STAMP.toString(), "damaged", "restore it from a copy");
+        assertThat(refusal).hasMessageContainingAll(STAMP.toString(), "damaged", "mq recover");
         assertUnlocked();
     }
 

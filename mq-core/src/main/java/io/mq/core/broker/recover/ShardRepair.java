@@ -191,7 +191,7 @@ final class ShardRepair {
     }
 
     private long clamp(PartitionId log, long offset) {
-        return results.containsKey(log) ? Math.min(offset, results.get(log).state().end()) : offset;
+        return Math.min(offset, results.get(log).state().end());
     }
 
     private boolean hasShrunk(PartitionId log) {
@@ -219,8 +219,11 @@ final class ShardRepair {
     private void applyStranded(ShardState state, Command<?> command) {
         if (INDEPENDENT.contains(command.getClass())) {
             ShardDraft.apply(state, command);
-        } else if (command instanceof CommitOffsetCommand commit) {
-            ShardDraft.apply(state, new CommitOffsetCommand(commit.group(), commit.partition(), clamp(commit.partition(), commit.offset()), commit.metadata(), commit.committedAt(), OptionalLong.empty()));
+        } else if (command instanceof CommitOffsetCommand commit && results.containsKey(commit.partition())) {
+            // Batches from the journal may have lower offsets than before, so a commit must not skip them.
+            LogRepair.Result log = results.get(commit.partition());
+            long offset = Math.min(commit.offset(), log.state().end() - log.fromJournal());
+            ShardDraft.apply(state, new CommitOffsetCommand(commit.group(), commit.partition(), offset, commit.metadata(), commit.committedAt(), OptionalLong.empty()));
         } else if (command instanceof ConfigureGroupCommand configure) {
             ShardDraft.apply(state, new ConfigureGroupCommand(configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));
         } else if (command instanceof UnscheduleCommand due) {

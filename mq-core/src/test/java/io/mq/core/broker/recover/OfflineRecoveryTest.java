@@ -224,7 +224,7 @@ class OfflineRecoveryTest {
         publish("same", "same");
         int stored = disk.content(SEGMENT).length;
         publish("same");
-        node.broker().groups().commit("billing", "orders", 0, 3, "").join();
+        node.broker().groups().commit("billing", "orders", 0, 4, "").join();
         node.broker().batchPublisher().publish("orders", OptionalInt.of(0), RecordBatch.of(List.of(record("later"))), Optional.empty(), new Due.After(Duration.ofDays(1))).join();
         node.create("empty", 3);
         crash(Survival.EVERYTHING);
