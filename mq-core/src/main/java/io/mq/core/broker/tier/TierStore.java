@@ -1,5 +1,9 @@
 package io.mq.core.broker.tier;
 
+import io.mq.core.broker.maintenance.BrokerMaintenance;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
 import io.mq.core.message.TieredSegment;
@@ -15,14 +19,20 @@ import io.mq.core.objectstore.ObjectStore;
 /** The tiered segments of this cluster's history in the object store. Thread-safe; calls block on the store. */
 final class TierStore {
 
+    /** Even a slow link transfers a segment in this time. */
+    private static final Duration CALL_TIME_MAX = Duration.ofMinutes(5);
+
     private final ObjectStore store;
     private final LongSupplier historyId;
+    private final LongSupplier nanoClock;
+    private final Map<Thread, Long> callStartNanos = new ConcurrentHashMap<>();
     private final LongAdder uploadedBytes = new LongAdder();
     private final LongAdder downloadedBytes = new LongAdder();
 
-    TierStore(ObjectStore store, LongSupplier historyId) {
+    TierStore(ObjectStore store, LongSupplier historyId, LongSupplier nanoClock) {
         this.store = store;
         this.historyId = historyId;
+        this.nanoClock = nanoClock;
     }
 
     boolean hasHistory() {
@@ -38,27 +48,45 @@ final class TierStore {
     }
 
     void upload(TieredSegment segment, DiskFile file) throws IOException {
-        store.put(history().key(segment.objectName()), segment.bytes(), () -> new DiskFileInput(file, 0, segment.bytes()));
+        call(() -> store.put(history().key(segment.objectName()), segment.bytes(), () -> new DiskFileInput(file, 0, segment.bytes())));
         uploadedBytes.add(segment.bytes());
     }
 
     void download(TieredSegment segment, SegmentCache.Target target) throws IOException {
-        TierObjects.of(segment).download(store, history(), target::write);
+        call(() -> TierObjects.of(segment).download(store, history(), target::write));
         downloadedBytes.add(segment.bytes());
     }
 
     /** Throws unless this node can open a segment's object. */
     void requirePresent(TieredSegment segment) throws IOException {
-        store.get(history().key(segment.objectName())).close();
+        call(() -> store.get(history().key(segment.objectName())).close());
     }
 
     /** Visits the objects without collecting them, because a listing can be large. */
     void list(Consumer<TieredSegment> visitor) throws IOException {
         History history = history();
         int nameStart = history.key("").length();
-        store.list(
+        call(() -> store.list(
                 history.key(TieredSegment.PREFIX),
-                (key, bytes) -> TieredSegment.parse(key.substring(nameStart), bytes).ifPresent(visitor));
+                (key, bytes) -> TieredSegment.parse(key.substring(nameStart), bytes).ifPresent(visitor)));
+    }
+
+    private void call(BrokerMaintenance.Task call) throws IOException {
+        callStartNanos.put(Thread.currentThread(), nanoClock.getAsLong());
+        try {
+            call.run();
+        } finally {
+            callStartNanos.remove(Thread.currentThread());
+        }
+    }
+
+    /** Throws while a call hangs. A network file system may never report an error itself. Does not block. */
+    void requireResponsive() throws IOException {
+        long now = nanoClock.getAsLong();
+        if (callStartNanos.values().stream().anyMatch(start -> now - start > CALL_TIME_MAX.toNanos())) {
+            throw new IOException("a call to %s has taken over %d minutes; check the store and the network"
+                    .formatted(store.url(), CALL_TIME_MAX.toMinutes()));
+        }
     }
 
     String location(TieredSegment segment) throws IOException {

@@ -81,7 +81,7 @@ public final class Tiering implements Closeable {
     }
 
     private Connected connect(ObjectStore objects) {
-        TierStore store = new TierStore(objects, shards.catalog().state().store()::historyId);
+        TierStore store = new TierStore(objects, shards.catalog().state().store()::historyId, platform.nanoClock());
         TierAudit audit = new TierAudit(shards.state(), store, platform.clock());
         SegmentCache cache = new SegmentCache(
                 platform.disk(),
@@ -97,7 +97,7 @@ public final class Tiering implements Closeable {
     /**
      * Starts the periodic tasks.
      *
-     * @param maintenance runs the only task of a node without a store
+     * @param maintenance runs the checks that do not call the store
      * @param onDamage called for a local segment that turns out to be corrupt
      */
     public void start(ScheduledExecutorService maintenance, DiskSpace diskSpace, Consumer<IOException> onDamage) {
@@ -117,6 +117,7 @@ public final class Tiering implements Closeable {
                 platform.clock());
         repeat(scheduler("mq-tier-uploader"), "tiered storage cannot upload, so the disk fills up", uploader::uploadAll);
         repeat(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", evictor::evictDue);
+        repeat(maintenance, "tiered storage is stuck", parts.store::requireResponsive);
         ScheduledExecutorService auditThread = scheduler("mq-tier-audit");
         repeat(auditThread, "tiered storage failed its check", parts.audit::checkListing);
         repeat(auditThread, "tiered storage cannot download", parts.audit::checkDownloads);
