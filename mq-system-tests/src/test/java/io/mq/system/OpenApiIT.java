@@ -241,6 +241,7 @@ class OpenApiIT {
         call(200, "GET", a + "/audit?limit=5");
         call(404, "DELETE", a + "/tokens/none");
         call(204, "DELETE", a + "/users/u");
+        call(200, "POST", "/api/v1/cluster/resume-retention");
         call(200, "GET", "/api/v1/snapshots/status");
         call(409, "GET", "/api/v1/snapshots");
         call(409, "POST", "/api/v1/snapshots");
