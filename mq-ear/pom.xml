@@ -57,12 +57,6 @@
               <artifactId>mq-web</artifactId>
               <contextRoot>/</contextRoot>
             </webModule>
-            <!-- Offline commands skip lib/proto*, which they take for Protocol Buffers. -->
-            <jarModule>
-              <groupId>software.amazon.awssdk</groupId>
-              <artifactId>protocol-core</artifactId>
-              <bundleFileName>aws-core-protocol.jar</bundleFileName>
-            </jarModule>
           </modules>
         </configuration>
       </plugin>

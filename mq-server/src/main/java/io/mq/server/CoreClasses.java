@@ -33,7 +33,7 @@ final class CoreClasses implements Closeable {
 
     /** Also matches the other libraries, except the core itself and those that only the APIs use. */
     private static final Pattern OFFLINE_JARS =
-            Pattern.compile("mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto|guava|prometheus).+\\.jar");
+            Pattern.compile("mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto-|protobuf|guava|prometheus).+\\.jar");
 
     private static final int BUFFER_BYTES = 256 << 10;
 

@@ -12,7 +12,7 @@ public final class SnapshotSettings {
             "mq.snapshot.interval",
             "duration",
             "",
-            "1s to 365d; empty for no schedule",
+            "1s to 365d, or empty for no schedule",
             "The interval between automatic snapshots. Needs mq.store.url.",
             text -> text.isEmpty() ? Optional.empty() : Optional.of(Parsers.duration(Duration.ofSeconds(1), Duration.ofDays(365)).apply(text)));
 
