@@ -44,7 +44,7 @@ class RecoveredClusterTest {
     private static final int SHARDS = 2;
 
     /** The sizes that are stored in a Raft segment, a payload file and a file of their own. */
-    private static final List<Integer> SIZES = List.of(10, 300_000, 6 << 20, 11);
+    private static final List<Integer> SIZES = List.of(10, 300_000, 17 << 20, 11);
 
     @TempDir
     private static Path old;
@@ -57,8 +57,8 @@ class RecoveredClusterTest {
     private static LocalCluster cluster() {
         LocalCluster cluster = LocalCluster.withShards(SHARDS, "n1", "n2");
         cluster.set("mq.checkpoint.interval", "1h");
-        cluster.set("mq.journal.file-bytes", "32MiB");
-        cluster.set("mq.limits.message-bytes-max", "7MiB");
+        cluster.set("mq.journal.file-bytes", "64MiB");
+        cluster.set("mq.limits.message-bytes-max", "18MiB");
         cluster.set("mq.encryption.master-key", "5a".repeat(32));
         return cluster;
     }

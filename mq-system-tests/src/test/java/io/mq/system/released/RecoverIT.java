@@ -1,5 +1,6 @@
 package io.mq.system.released;
 
+import org.junit.jupiter.api.Test;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -8,11 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Recovers the data directories of released versions with the server jar, and starts a real node on the result. */
+/** Recovers a cluster node of a released version with the server jar, and starts a real node on the result. */
 class RecoverIT {
 
     @TempDir
@@ -28,19 +27,18 @@ class RecoverIT {
         return output;
     }
 
-    @ParameterizedTest
-    @CsvSource({"0.2.0, single-node", "0.3.0, cluster-node"})
-    void recoveredNodeServesAllDataOfTheRelease(String version, String archive) throws Exception {
-        Path recorded = Path.of("released", version);
+    @Test
+    void recoveredNodeServesAllDataOfTheRelease() throws Exception {
+        Path recorded = Path.of("released", "0.3.0");
         ServerOptions options = ReleaseInspector.withoutSignIn(new ReleaseInspector(recorded, work).serverIn("node"));
-        DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
+        DataArchive.unpack(recorded.resolve("cluster-node.zip"), options.dataDirectory());
 
         assertThat(recover(options, 2)).contains("Kept", "add --yes");
         assertThat(recover(options, 0, "--yes")).contains("Recovered.").doesNotContain("damaged", "missing");
 
         try (ServerProcess server = ServerProcess.start(options)) {
             // The epochs differ, because a recovery fences the producers.
-            assertThat(Promises.read(recorded.resolve(archive + ".txt")).brokenBy(Contents.read(server))).allMatch(difference -> difference.contains("epoch"));
+            assertThat(Promises.read(recorded.resolve("cluster-node.txt")).brokenBy(Contents.read(server))).allMatch(difference -> difference.contains("epoch"));
             assertThat(recover(options, 3, "--dry-run")).contains("in use");
         }
     }

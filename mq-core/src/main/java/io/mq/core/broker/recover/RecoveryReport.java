@@ -60,15 +60,19 @@ final class RecoveryReport {
         todo("Set the retention of the rebuilt topics, which is unlimited unless the journal had it. Check their partition counts, because empty partitions leave no files.");
     }
 
-    /** @param isComplete whether the state that recorded the log was complete */
-    void log(Topic topic, PartitionId log, LogRepair.Result result, boolean isComplete) {
+    /**
+     * @param isComplete whether the state that recorded the log was complete
+     * @param rescheduled the messages whose due times were found in stranded commands
+     */
+    void log(Topic topic, PartitionId log, LogRepair.Result result, boolean isComplete, List<Range> rescheduled) {
         String name = topic.name() + "/" + log.name();
         LogState state = result.state();
         long unrecorded = state.end() - Math.max(state.start(), result.recorded().end());
         if (log.isSide()) {
             name += SideLogKind.of(log) == SideLogKind.KEPT ? " (copies for queue groups)" : " (scheduled messages)";
-            if (unrecorded > 0) {
-                lost("%s: the delivery state of up to %s. They are not delivered, unless the journal has their due times.".formatted(name, describe(List.of(new Range(state.end() - unrecorded, state.end())))));
+            List<Range> untracked = new Range(state.end() - unrecorded, state.end()).without(rescheduled);
+            if (!untracked.isEmpty()) {
+                lost("%s: the delivery state of %s. Any that were still waiting are not delivered from there.".formatted(name, describe(untracked)));
             }
         } else if (!result.kept().isEmpty()) {
             messages += count(result.kept());
@@ -80,7 +84,7 @@ final class RecoveryReport {
         for (Range range : result.lost()) {
             String effect = "";
             if (range.end() <= state.start()) {
-                effect = isComplete ? "" : ", unless retention had already deleted them";
+                effect = isComplete || result.withoutKey() >= range.count() ? "" : ", unless retention had already deleted them";
             } else if (range.start() >= state.end()) {
                 effect = "; new messages get these offsets";
             } else if (!log.isSide()) {

@@ -92,7 +92,7 @@ final class ShardDraft {
     }
 
     private void found(String finding) {
-        report.found("Shard %d: %s.".formatted(number(), finding));
+        report.found("Shard %d: %s%s".formatted(number(), finding, finding.endsWith(".") ? "" : "."));
     }
 
     void readCheckpoint() throws IOException {

@@ -94,7 +94,8 @@ final class ShardRepair {
             results.forEach((log, result) -> forgetLostMessages(state, log, result));
             report.scheduledKept(state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
         });
-        results.forEach((log, result) -> report.log(topic(log), log, result, shard.isComplete()));
+        Map<PartitionId, List<Range>> rescheduled = scheduled.stream().collect(Collectors.groupingBy(Scheduled::log, Collectors.mapping(Scheduled::offsets, Collectors.toList())));
+        results.forEach((log, result) -> report.log(topic(log), log, result, shard.isComplete(), rescheduled.getOrDefault(log, List.of())));
         List<Path> unprotected = new ArrayList<>();
         for (PartitionId log : results.keySet()) {
             if (log.isSide() && (!shard.isComplete() || !isIntact(log) || !isIntact(log.main()))) {

@@ -231,7 +231,7 @@ class OfflineRecoveryTest {
         cut(stored);
         checkpoint = Optional.empty();
 
-        assertThat(recover()).contains("1 copied from the journal");
+        assertThat(recover()).contains("1 copied from the journal").doesNotContain("delivery state");
         assertThat(committed()).isEqualTo(3);
         assertThat(node.fetch("empty", 2, 0)).isEmpty();
         node.passTime(Duration.ofDays(2));
