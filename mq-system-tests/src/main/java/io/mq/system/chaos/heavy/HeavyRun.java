@@ -143,7 +143,8 @@ public final class HeavyRun {
                 .withJvm("-XX:-PrintWarnings")
                 .with("mq.checkpoint.interval", "3s")
                 .with("mq.retention.interval", "1s")
-                .with("mq.storage.segment-bytes", "8MiB")
+                // Only closed segments are tiered, and few operations write 8 MiB to one partition.
+                .with("mq.storage.segment-bytes", topicDefaults.hasLocalRetention() ? "256KiB" : "8MiB")
                 .with(hasStore() ? SNAPSHOT_SCHEDULE : Map.of())
                 .with(settings);
         return options.serverJar == null ? server : server.withJar(options.serverJar);
