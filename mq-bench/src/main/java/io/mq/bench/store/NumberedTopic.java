@@ -131,7 +131,7 @@ final class NumberedTopic {
 
     /** Returns the directory with the segments of all topics. */
     static Path segments(Node node) {
-        return node.dataDirectory().resolve("topics");
+        return node.dataDirectory().resolve("shards/0/topics");
     }
 
     static long localBytes(Node node) {
