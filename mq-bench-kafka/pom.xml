@@ -13,6 +13,17 @@
   <name>mq-bench-kafka</name>
   <description>Collects the jars of the Kafka broker that mq is compared with. Only the Kafka processes load them.</description>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The logging binding that Kafka ships needs SLF4J 1.7. -->
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>1.7.36</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
