@@ -334,8 +334,7 @@ final class Dispatcher {
 
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
-            backlog(offer.queue).ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
-                    .forEach(first -> context.records().requireDownloaded(first.content())));
+            requireFirstReadyDownloaded(offer);
             int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
             int wanted = context.memory().mayReadAhead()
                     ? offer.unread
@@ -348,6 +347,18 @@ final class Dispatcher {
                     : submit.apply(Admission.NONE);
         } catch (BrokerException | SegmentNotCachedException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Finding the message can scan the backlog, so this skips partitions that are not tiered. A redriven message in a
+     * tiered dead-letter topic is then first noticed by {@link #deliver}.
+     */
+    private void requireFirstReadyDownloaded(Offer offer) {
+        boolean isTiered = context.state().log(offer.queue.partition()).filter(log -> log.tier().bytes() > 0).isPresent();
+        if (isTiered || offer.source.download != null) {
+            backlog(offer.queue).ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
+                    .forEach(first -> context.records().requireDownloaded(first.content())));
         }
     }
 

@@ -181,6 +181,16 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     }
 
     @Test
+    void coldDeadLettersOfALocalTopicCostNoAttempt() throws IOException {
+        settle(receiveAll(1), Action.REJECT);
+        awaitDeadLetters();
+        evict("t.dlq");
+
+        operations().redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START)).join();
+        receiveAll(1);
+    }
+
+    @Test
     void parkedMessagesAreListedEditedAndKept() throws IOException {
         settle(receiveAll(1), Action.PARK);
         evict(TOPIC);

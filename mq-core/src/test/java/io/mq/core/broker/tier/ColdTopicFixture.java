@@ -73,7 +73,7 @@ abstract class ColdTopicFixture {
         }
         fixture.passTime(Duration.ofSeconds(1));
         eventually(() -> assertThat(disk.files().stream()
-                        .filter(file -> file.toString().matches(".*/topics/.*[.]log"))
+                        .filter(file -> file.toString().matches(".*/topics/(" + String.join("|", topics) + ")-.*[.]log"))
                         .map(Path::getParent))
                 .doesNotHaveDuplicates());
         fixture.restart();
