@@ -2,6 +2,7 @@ package io.mq.core.broker.tier;
 
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,15 +20,17 @@ final class SegmentEvictor {
 
     private final Shards shards;
     private final TierStore store;
+    private final TierAudit audit;
     private final LongSupplier missingDiskBytes;
     private final InstantSource clock;
 
     private record Candidate(TieredLog log, TieredSegment segment) {}
 
     /** @param missingDiskBytes how much more disk space should be free; negative if there is enough */
-    SegmentEvictor(Shards shards, TierStore store, LongSupplier missingDiskBytes, InstantSource clock) {
+    SegmentEvictor(Shards shards, TierStore store, TierAudit audit, LongSupplier missingDiskBytes, InstantSource clock) {
         this.shards = shards;
         this.store = store;
+        this.audit = audit;
         this.missingDiskBytes = missingDiskBytes;
         this.clock = clock;
     }
@@ -40,7 +43,7 @@ final class SegmentEvictor {
             missingBytes -= log.tier().pendingEvictionBytes();
             addNext(log, oldestFirst);
         }
-        NoSuchObjectException unseen = null;
+        IOException unseen = null;
         while (!oldestFirst.isEmpty() && store.hasHistory()) {
             Candidate next = oldestFirst.remove();
             Duration age = Duration.ofMillis(clock.millis() - next.segment.maxTimeMillis());
@@ -51,7 +54,7 @@ final class SegmentEvictor {
                 evict(next);
                 missingBytes -= next.segment.bytes();
                 addNext(next.log, oldestFirst);
-            } catch (NoSuchObjectException e) {
+            } catch (NoSuchObjectException | CorruptObjectException e) {
                 unseen = e;
             }
         }
@@ -66,7 +69,7 @@ final class SegmentEvictor {
 
     private void evict(Candidate candidate) throws IOException {
         // The leader may have uploaded to a directory that has the same path on every node, but is not shared.
-        store.requirePresent(candidate.segment);
+        audit.requireUsable(candidate.segment);
         candidate.log.tier().evict(candidate.segment);
         candidate.log.shard().data().checkpointer().requestCheckpoint();
     }

@@ -35,7 +35,7 @@ final class TierAudit {
     private final AtomicReference<FailedDownload> failedDownload = new AtomicReference<>();
     private Instant comparedAt = Instant.EPOCH;
     private String missingExample = "";
-    private volatile int missingObjects;
+    private volatile Set<TieredSegment> missingObjects = Set.of();
 
     private record FailedDownload(TieredSegment segment, ObjectStoreException cause, Instant time) {}
 
@@ -47,12 +47,12 @@ final class TierAudit {
 
     /** Compares the listing with the state if that is due, and throws if the last comparison found differences. */
     void checkListing() throws IOException {
-        if (store.hasHistory() && hasPassed(missingObjects == 0 ? INTERVAL : REPAIR_INTERVAL, comparedAt)) {
+        if (store.hasHistory() && hasPassed(missingObjects.isEmpty() ? INTERVAL : REPAIR_INTERVAL, comparedAt)) {
             compare();
         }
-        if (missingObjects > 0) {
+        if (!missingObjects.isEmpty()) {
             throw new IOException("%d objects are missing or have the wrong size, such as %s; %s"
-                    .formatted(missingObjects, missingExample, MISSING_ADVICE));
+                    .formatted(missingObjects.size(), missingExample, MISSING_ADVICE));
         }
     }
 
@@ -67,7 +67,19 @@ final class TierAudit {
         }
         missing.removeIf(segment -> !isRetained(segment));
         missingExample = missing.isEmpty() ? "" : store.location(missing.iterator().next());
-        missingObjects = missing.size();
+        missingObjects = new HashSet<>(missing);
+    }
+
+    /**
+     * Throws unless a segment's object can replace its local copy. An object that has failed the last comparison is
+     * verified in full, because it may be truncated, or an operator may still be putting it back. Thread-safe.
+     */
+    void requireUsable(TieredSegment segment) throws IOException {
+        if (missingObjects.contains(segment)) {
+            store.download(segment, (bytes, position) -> {});
+        } else {
+            store.requirePresent(segment);
+        }
     }
 
     /** Downloads a segment, and remembers a failure for {@link #checkDownloads}. Thread-safe. */
@@ -103,6 +115,6 @@ final class TierAudit {
     }
 
     int missingObjects() {
-        return missingObjects;
+        return missingObjects.size();
     }
 }

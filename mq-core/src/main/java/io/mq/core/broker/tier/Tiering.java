@@ -113,6 +113,7 @@ public final class Tiering implements Closeable {
         SegmentEvictor evictor = new SegmentEvictor(
                 shards,
                 parts.store,
+                parts.audit,
                 () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes(),
                 platform.clock());
         repeat(scheduler("mq-tier-uploader"), "tiered storage cannot upload, so the disk fills up", uploader::uploadAll);

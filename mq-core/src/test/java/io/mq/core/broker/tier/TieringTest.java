@@ -144,6 +144,22 @@ class TieringTest {
     }
 
     @Test
+    void copyStaysWhileItsObjectIsKnownToBeTruncated() throws IOException {
+        upload();
+        String key = objects().get(0);
+        byte[] object = store.objects.put(key, new byte[100]);
+        fixture.restart();
+        awaitProblem("wrong size");
+
+        fixture.passTime(LOCAL_RETENTION);
+        awaitProblem("cannot free local copies");
+        assertThat(localSegments()).hasSize(4);
+
+        store.objects.put(key, object);
+        eventually(() -> localSegments().size() == 1);
+    }
+
+    @Test
     void lowDiskEvictsBeforeTheLocalRetentionHasPassed() {
         upload();
         assertThat(localSegments()).hasSize(4);
