@@ -15,6 +15,7 @@ public final class CorruptFileException extends IOException {
 
     private final String finding;
     private final String place;
+    private final boolean isKnownGap;
 
     public CorruptFileException(Path file, long position, String damage) {
         this(file, "@%d: %s".formatted(position, damage));
@@ -32,6 +33,26 @@ public final class CorruptFileException extends IOException {
                         .formatted(file, place, ADVICE));
         this.finding = file + place;
         this.place = place;
+        this.isKnownGap = false;
+    }
+
+    private CorruptFileException(String gap) {
+        super(gap);
+        this.finding = gap;
+        this.place = gap;
+        this.isKnownGap = true;
+    }
+
+    /** Creates the exception for a read of an offset that {@code mq recover} has given up. */
+    public static CorruptFileException ofKnownGap(Path log, long offset, long gapEnd) {
+        return new CorruptFileException(
+                "%s: offset %d was lost before a recovery; continue at offset %d, for example with 'mq group seek'"
+                        .formatted(log, offset, gapEnd));
+    }
+
+    /** Returns whether all replicas lack the data, so that neither another leader nor a repair can help. */
+    public boolean isKnownGap() {
+        return isKnownGap;
     }
 
     /** Returns the message without the advice. */

@@ -38,6 +38,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The partition logs and side logs of a shard. Modified only by the state machine thread; any thread may read. */
@@ -45,7 +47,7 @@ public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = new LogRows();
 
-    /** The tiered segments, by {@link TieredSegment#place}. Those of one log are contiguous from its start offset. */
+    /** The tiered segments, by {@link TieredSegment#place}. Those of one log are contiguous from its start offset, except for its {@link LogGap}s. */
     public static final StateTable<Place, TieredSegment> TIERED = new TieredSegmentRows();
 
     /** The leader epoch written into every batch. It is always 0, even in a cluster. */
@@ -152,7 +154,7 @@ public final class Logs implements StatePart {
         if (!byPartition.containsKey(log)) {
             require(log.main());
             keys.requireStorable(log.topicId(), batch);
-            open(topic, log, LogState.NEW, List.of());
+            open(topic, log, LogState.NEW, tier -> {});
         }
         return append(new AppendCommand(log, batch)).baseOffset();
     }
@@ -255,21 +257,21 @@ public final class Logs implements StatePart {
     /** Opens the logs of the new partitions that this shard holds. */
     @Override
     public void addPartitions(Topic topic, int firstPartition) throws IOException {
-        open(topic, firstPartition, Map.of(), Map.of());
+        open(topic, firstPartition, Map.of(), (partition, tier) -> {});
     }
 
-    private void open(Topic topic, int firstPartition, Map<PartitionId, LogState> states, Map<PartitionId, List<TieredSegment>> tiered) throws IOException {
+    private void open(Topic topic, int firstPartition, Map<PartitionId, LogState> states, BiConsumer<PartitionId, LogTier> loadTier) throws IOException {
         for (int i = firstPartition; i < topic.partitions(); i++) {
             if (topic.shardOf(i) == directory.shard()) {
                 PartitionId partition = topic.partition(i);
-                open(topic, partition, states.getOrDefault(partition, LogState.NEW), tiered.getOrDefault(partition, List.of()));
+                open(topic, partition, states.getOrDefault(partition, LogState.NEW), tier -> loadTier.accept(partition, tier));
             }
         }
     }
 
-    private void open(Topic topic, PartitionId partition, LogState state, List<TieredSegment> tiered) throws IOException {
+    private void open(Topic topic, PartitionId partition, LogState state, Consumer<LogTier> loadTier) throws IOException {
         SegmentLog log = SegmentLog.open(storage, directory.partition(topic, partition), topic.segmentBytes(), state);
-        tiered.forEach(log.tier()::add);
+        loadTier.accept(log.tier());
         if (!isRecovering) {
             log.completeRecovery();
         }
@@ -311,12 +313,16 @@ public final class Logs implements StatePart {
     public void load(StateImage image) throws IOException {
         Map<PartitionId, List<TieredSegment>> tiered =
                 image.rows(TIERED).values().stream().collect(Collectors.groupingBy(TieredSegment::partition));
+        Map<PartitionId, List<LogGap>> gaps = LogGap.allOf(image).stream().collect(Collectors.groupingBy(LogGap::partition));
         for (Topic topic : Catalog.topicsOf(image)) {
-            open(topic, 0, image.rows(LOGS), tiered);
+            open(topic, 0, image.rows(LOGS), (partition, tier) -> {
+                tiered.getOrDefault(partition, List.of()).forEach(tier::add);
+                gaps.getOrDefault(partition, List.of()).forEach(gap -> tier.addGap(gap.start(), gap.end()));
+            });
             for (PartitionId side : topic.logs()
                     .filter(log -> log.isSide() && image.rows(LOGS).containsKey(log))
                     .toList()) {
-                open(topic, side, image.rows(LOGS).get(side), List.of());
+                open(topic, side, image.rows(LOGS).get(side), tier -> {});
             }
         }
     }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.NavigableMap;
@@ -31,6 +32,9 @@ public final class LogTier {
     private final NavigableMap<Long, TieredSegment> byBaseOffset = new ConcurrentSkipListMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong plainBytes = new AtomicLong();
+
+    /** The end offsets of the ranges that no replica has, by start offset. Unchanged once the log is shared. */
+    private final NavigableMap<Long, Long> gaps = new TreeMap<>();
 
     /** The offset before which local copies are no longer wanted. */
     private volatile long evictBefore;
@@ -58,10 +62,21 @@ public final class LogTier {
         return floor == null || floor.getValue().endOffset() <= offset ? Optional.empty() : Optional.of(floor.getValue());
     }
 
-    /** Returns the first retained offset that is not tiered. It never decreases. */
+    /** Records offsets that a recovery has given up. Call this while opening the log. */
+    public void addGap(long start, long end) {
+        gaps.put(start, end);
+    }
+
+    /** Returns the end of the gap that contains an offset, or else the offset itself. */
+    long skipGap(long offset) {
+        Map.Entry<Long, Long> gap = gaps.isEmpty() ? null : gaps.floorEntry(offset);
+        return gap == null ? offset : Math.max(offset, gap.getValue());
+    }
+
+    /** Returns the first retained offset that is neither tiered nor in a gap. It never decreases. */
     public long end() {
         Map.Entry<Long, TieredSegment> last = byBaseOffset.lastEntry();
-        return Math.max(log.start(), last == null ? 0 : last.getValue().endOffset());
+        return skipGap(Math.max(log.start(), last == null ? 0 : last.getValue().endOffset()));
     }
 
     public int count() {
@@ -118,7 +133,9 @@ public final class LogTier {
         for (int i = 0; i + 1 < local.length; i++) {
             long next = local[i + 1].baseOffset();
             if (next > tieredEnd && next <= visibleEnd) {
-                pending.add(new Pending(local[i].file(), local[i].baseOffset(), next, local[i].size()));
+                Long gap = gaps.higherKey(local[i].baseOffset());
+                long end = gap == null ? next : Math.min(next, gap);
+                pending.add(new Pending(local[i].file(), local[i].baseOffset(), end, local[i].size()));
             }
         }
         return pending;
@@ -135,12 +152,12 @@ public final class LogTier {
 
     /** Returns the oldest tiered segment that has not been evicted. */
     public Optional<TieredSegment> nextToEvict() {
-        return find(Math.max(Math.max(evictBefore, log.start()), log.segments()[0].baseOffset()));
+        return find(skipGap(Math.max(Math.max(evictBefore, log.start()), log.segments()[0].baseOffset())));
     }
 
     /** Lets the next checkpoint delete the local copy of the segment that {@link #nextToEvict} returned. */
     public void evict(TieredSegment segment) {
-        evictBefore = segment.endOffset();
+        evictBefore = skipGap(segment.endOffset());
     }
 
     public boolean hasPendingEviction() {

@@ -370,6 +370,9 @@ public final class SegmentLog {
                 // Retention has just removed the segment, so the lookups above may have missed it.
                 continue;
             }
+            if (tier.skipGap(offset) > offset) {
+                throw CorruptFileException.ofKnownGap(directory, offset, tier.skipGap(offset));
+            }
             CorruptFileException damage = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);
@@ -466,7 +469,7 @@ public final class SegmentLog {
      * neither local nor cached, returns an estimate.
      */
     public OptionalLong findAppendTime(long offset) {
-        if (offset < start || offset >= end) {
+        if (offset < start || offset >= end || tier.skipGap(offset) > offset) {
             return OptionalLong.empty();
         }
         LogSegment segment = segments.segmentFor(offset);
@@ -485,6 +488,9 @@ public final class SegmentLog {
      * corrupt batch if that is known, and otherwise {@code offset + 1}.
      */
     public long endOfDamage(long offset) {
+        if (tier.skipGap(offset) > offset) {
+            return tier.skipGap(offset);
+        }
         LogSegment segment = segments.segmentFor(offset);
         try {
             return cold.find(offset, segment).isPresent() || offset < start
@@ -501,7 +507,7 @@ public final class SegmentLog {
         List<LogPiece> pieces = new ArrayList<>(all.length);
         long tieredEnd = 0;
         for (TieredSegment tiered : tier.segments()) {
-            tieredEnd = tiered.endOffset();
+            tieredEnd = tier.skipGap(tiered.endOffset());
             pieces.add(new LogPiece.Tiered(tieredEnd, tiered.bytes(), tiered.maxTimeMillis()));
         }
         for (int i = 0; i < all.length; i++) {

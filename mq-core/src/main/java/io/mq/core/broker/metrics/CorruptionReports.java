@@ -1,5 +1,6 @@
 package io.mq.core.broker.metrics;
 
+import io.mq.core.file.CorruptFileException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,6 +20,9 @@ public final class CorruptionReports {
     private final Set<String> reports = new LinkedHashSet<>();
 
     public void found(IOException damage) {
+        if (damage instanceof CorruptFileException corrupt && corrupt.isKnownGap()) {
+            return;
+        }
         synchronized (reports) {
             if (reports.size() < REPORTS_MAX && reports.add(damage.getMessage())) {
                 LOG.log(Level.ERROR, "Stored messages are damaged: {0}", damage.getMessage());

@@ -153,25 +153,50 @@ final class LogRepair {
         knownEnd = Math.max(knownEnd, end);
     }
 
-    /** Uses the newest contiguous series of these objects, because a log cannot have a gap between tiered segments. */
-    void useTiered(List<TieredSegment> objects) {
+    /**
+     * Chooses the objects that the log refers to.
+     *
+     * @param isStartKnown false if objects before a gap may have expired, and exist only because a snapshot needs them
+     */
+    void useTiered(List<TieredSegment> objects, boolean isStartKnown) {
         NavigableMap<Long, TieredSegment> byEnd = new TreeMap<>();
-        objects.stream().filter(object -> object.endOffset() > Math.max(knownStart, object.baseOffset())).forEach(object -> byEnd.merge(object.endOffset(), object, (a, b) -> a.isEncrypted() ? a : b));
+        objects.stream()
+                .filter(object -> object.endOffset() > Math.max(knownStart, object.baseOffset()) && !isOutgrown(object))
+                .forEach(object -> byEnd.merge(object.endOffset(), object, (a, b) -> a.isEncrypted() ? a : b));
         if (byEnd.isEmpty()) {
             return;
         }
-        Deque<TieredSegment> series = new ArrayDeque<>();
-        for (TieredSegment next = byEnd.lastEntry().getValue(); next != null; next = byEnd.get(next.baseOffset())) {
-            series.addFirst(next);
-        }
-        long localStart = Math.max(knownStart, firstStored().orElse(Long.MAX_VALUE));
-        boolean hasMoreLocally = localStart < series.getFirst().baseOffset() && new Range(localStart, byEnd.lastKey()).without(stored()).isEmpty();
-        tiered = hasMoreLocally ? List.of() : List.copyOf(series);
         knownEnd = Math.max(knownEnd, byEnd.lastKey());
+        Range span = new Range(knownStart, byEnd.lastKey());
+        long allLocalFrom = span.without(stored()).stream().mapToLong(Range::end).max().orElse(knownStart);
+        // If local copies can replace a missing object, the tiered part ends there, and the node uploads them again.
+        long end = span.without(byEnd.values().stream().map(LogRepair::offsetsOf).toList()).stream()
+                .filter(missing -> missing.end() > allLocalFrom)
+                .mapToLong(Range::start)
+                .findFirst()
+                .orElse(span.end());
+        Deque<TieredSegment> series = new ArrayDeque<>();
+        for (TieredSegment object : byEnd.headMap(end, true).descendingMap().values()) {
+            long gap = series.isEmpty() ? 0 : series.getFirst().baseOffset() - object.endOffset();
+            if (gap == 0 || (gap > 0 && isStartKnown)) {
+                series.addFirst(object);
+            }
+        }
+        tiered = List.copyOf(series);
+    }
+
+    /** A segment grows beyond its object if a crash undid the roll that had completed it. */
+    private boolean isOutgrown(TieredSegment object) {
+        Run local = segments.get(object.baseOffset());
+        return local != null && local.offsets.end() > object.endOffset();
+    }
+
+    private static Range offsetsOf(TieredSegment object) {
+        return new Range(object.baseOffset(), object.endOffset());
     }
 
     private List<Range> stored() {
-        return Stream.concat(segments.values().stream().map(Run::offsets), tiered.stream().map(object -> new Range(object.baseOffset(), object.endOffset())))
+        return Stream.concat(segments.values().stream().map(Run::offsets), tiered.stream().map(LogRepair::offsetsOf))
                 .filter(range -> range.end() > knownStart).toList();
     }
 
@@ -226,17 +251,13 @@ final class LogRepair {
         long start = Math.max(knownStart, tiered.isEmpty() ? firstStored().orElse(knownEnd) : tiered.get(0).baseOffset());
         long end = mayShrink ? stored().stream().mapToLong(Range::end).max().orElse(knownEnd) : knownEnd;
         long localStart = tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
-        Set<Range> objects = tiered.stream().map(object -> new Range(object.baseOffset(), object.endOffset())).collect(Collectors.toSet());
+        Set<Range> objects = tiered.stream().map(LogRepair::offsetsOf).collect(Collectors.toSet());
         for (Run run : List.copyOf(segments.values())) {
             // Readers prefer a local copy to its object, so an incomplete copy must go.
             if (run.offsets.end() <= localStart && !objects.contains(run.offsets)) {
                 segments.remove(run.offsets.start());
                 disk.delete(file(run.offsets.start()));
             }
-        }
-        if (localStart < end && (segments.isEmpty() || segments.firstKey() > localStart)) {
-            // A log opens only if it has a file at the end of its tiered part.
-            disk.resize(file(localStart), 0);
         }
         Run active = segments.get(recorded.activeBase());
         boolean staysActive = active != null && end == recorded.end() && active.offsets.end() == end && localStart < end;

@@ -46,6 +46,7 @@ final class RecoveryReport {
 
     void stateIncomplete(int shard, long exactIndex) {
         lost("Shard %d: changes%s that no readable table, journal entry or segment holds. Groups may receive messages again, and the newest messages may be missing.".formatted(shard, exactIndex == 0 ? "" : " after index " + exactIndex));
+        todo("Check the groups' offsets before you start consumers. A group that has lost its offsets starts like a new one, and skips the stored messages if it starts at 'latest'.");
         if (shard == 0) {
             todo("Check the topics, groups, users and access rules. Some may be missing, including deny rules, and deleted ones may be back.");
         }
@@ -57,7 +58,7 @@ final class RecoveryReport {
             return;
         }
         lost("The settings of topic '%s', which is rebuilt with a partition count of %d.".formatted(topic.name(), topic.partitions()));
-        todo("Set the retention of the rebuilt topics, which is unlimited unless the journal had it. Check their partition counts, because empty partitions leave no files.");
+        todo("Set the retention and any local retention of the rebuilt topics. Both are unlimited unless the journal had them. Check their partition counts, because empty partitions leave no files.");
     }
 
     /**

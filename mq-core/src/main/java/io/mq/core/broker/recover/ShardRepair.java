@@ -28,9 +28,11 @@ import io.mq.core.state.Backlogs;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.DelayIndex;
 import io.mq.core.state.DelayIndexes;
+import io.mq.core.state.FeatureLevel;
 import io.mq.core.state.Generations;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.LogGap;
 import io.mq.core.state.Logs;
 import io.mq.core.state.ProducerStates;
 import io.mq.core.state.ShardState;
@@ -126,7 +128,7 @@ final class ShardRepair {
                 LogRepair log = new LogRepair(disk, shard.directory().partition(topic, id), topic.segmentBytes(), image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW));
                 log.scan(this::hasKey);
                 List<TieredSegment> listed = objects.getOrDefault(id, List.of()).stream().filter(object -> !object.isEncrypted() || withKey.contains(topic.id())).toList();
-                log.useTiered(listed.stream().filter(object -> !shard.isComplete() || object.equals(image.rows(Logs.TIERED).get(object.place()))).toList());
+                log.useTiered(listed.stream().filter(object -> !shard.isComplete() || object.equals(image.rows(Logs.TIERED).get(object.place()))).toList(), shard.hasWholeCheckpoint());
                 logs.put(id, log);
             }
         }
@@ -180,6 +182,7 @@ final class ShardRepair {
             rows.clear();
             results.values().forEach(result -> result.tiered().forEach(object -> rows.put(object.place(), object)));
         });
+        shard.edit(FeatureLevel.NUMBERS, rows -> LogGap.replaceAll(rows, gaps()));
         shard.edit(Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));
         shard.edit(GroupOffsets.OFFSETS, rows -> {
             rows.keySet().removeIf(key -> !results.containsKey(key.partition()));
@@ -189,6 +192,14 @@ final class ShardRepair {
         shard.edit(ProducerStates.SEQUENCES, rows -> rows.keySet().removeIf(key -> !results.containsKey(key.partition()) || hasShrunk(key.partition()) || !shard.image().rows(ProducerStates.PRODUCERS).containsKey(key.producerId())));
         shard.edit(DelayIndexes.PAGES, rows -> rows.keySet().removeIf(page -> !results.containsKey(page.partition())));
         shard.edit(TopicKeys.KEYS, rows -> rows.values().removeIf(key -> !shard.image().rows(Catalog.TOPICS).containsKey(key.topicId())));
+    }
+
+    private List<LogGap> gaps() {
+        List<LogGap> gaps = new ArrayList<>();
+        results.forEach((log, result) -> result.lost().stream()
+                .filter(lost -> !log.isSide() && lost.end() > result.state().start() && lost.start() < result.state().end())
+                .forEach(lost -> gaps.add(new LogGap(log, lost.start(), lost.end()))));
+        return gaps;
     }
 
     private long clamp(PartitionId log, long offset) {
@@ -207,7 +218,7 @@ final class ShardRepair {
         }
         boolean isKept = !hasShrunk(log) && !hasLostStart(log, oldest.offset()) && !hasLostStart(log.side(SideLogKind.KEPT), 0);
         if (!isKept) {
-            report.lost("The queue state of group '%s' in %s/%d. The group receives all messages from its oldest unsettled one again.".formatted(group, topic(log).name(), log.partition()));
+            report.lost("The queue state of group '%s' in %s/%d. The group reads the partition again from its oldest unsettled message. Edits, and messages that it kept beyond retention, are not delivered.".formatted(group, topic(log).name(), log.partition()));
         }
         return isKept;
     }

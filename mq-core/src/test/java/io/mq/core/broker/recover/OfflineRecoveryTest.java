@@ -364,6 +364,95 @@ class OfflineRecoveryTest {
         assertThat(node.broker().accessEntries().policy().user("alice")).contains(ALICE);
     }
 
+    /** Stores one message in each of five segments, an hour apart. */
+    private MemoryObjectStore fillSegments() {
+        MemoryObjectStore objects = new MemoryObjectStore();
+        store = Optional.of(objects);
+        start();
+        for (String letter : List.of("a", "b", "c", "d", "e")) {
+            publish(letter.repeat(40_000));
+            node.passTime(Duration.ofHours(1));
+        }
+        return objects;
+    }
+
+    private void tierAllButLast(int localSegments) {
+        node.broker().topics().alter("orders", 0, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(localSegments).plusMinutes(1))).join();
+        await().atMost(SOON).until(() -> node.broker().tierStatus().pendingBytes() == 0
+                && disk.list(ORDERS).stream().filter(LogRepair::isSegment).count() == localSegments);
+    }
+
+    private void loseObjectAndCrash(MemoryObjectStore objects, long baseOffset) throws IOException {
+        restart();
+        crash(Survival.EVERYTHING);
+        assertThat(objects.objects.keySet().removeIf(key -> key.contains("/%020d-".formatted(baseOffset)))).isTrue();
+        node.passTime(Duration.ofHours(5));
+    }
+
+    private void assertOnlyLost(long lost) {
+        for (long offset = 0; offset < 5; offset++) {
+            if (offset != lost) {
+                assertThat(node.fetch("orders", 0, offset).get(0).charAt(0)).isEqualTo((char) ('a' + offset));
+            }
+        }
+        assertThatThrownBy(() -> node.fetch("orders", 0, lost)).hasMessageContaining("continue at offset " + (lost + 1));
+        assertThat(node.broker().status().corruptionCount()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void localCopyReplacesAMissingObjectWithoutLosingEarlierOnes() throws IOException {
+        MemoryObjectStore objects = fillSegments();
+        tierAllButLast(3);
+        loseObjectAndCrash(objects, 2);
+
+        assertThat(recover()).contains("orders/0: 5 messages", "Lost\n  Nothing.");
+        tierAllButLast(1);
+        assertThat(read("orders", 0)).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    @Tag("slow")
+    void missingObjectLosesOnlyItsOwnMessages(long lost) throws IOException {
+        MemoryObjectStore objects = fillSegments();
+        tierAllButLast(1);
+        loseObjectAndCrash(objects, lost);
+
+        assertThat(recover()).contains("orders/0: 4 messages", "1 message, offset " + lost + ".");
+        publish("f".repeat(40_000));
+        node.passTime(Duration.ofHours(1));
+        tierAllButLast(1);
+        assertOnlyLost(lost);
+    }
+
+    @Test
+    @Tag("slow")
+    void uploadsAndEvictionsPassAGap() throws IOException {
+        fillSegments();
+        restart();
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "bbbbbbbb");
+        node.passTime(Duration.ofHours(5));
+        recover();
+
+        tierAllButLast(1);
+        node.restart();
+        assertOnlyLost(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void objectThatItsSegmentHasOutgrownIsNotUsed() throws IOException {
+        fillAndCrash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        MemoryObjectStore objects = new MemoryObjectStore();
+        objects.objects.put("0123456789ab/tier/1/0/%020d-2-0-0-p-00000000".formatted(0), new byte[1]);
+        store = Optional.of(objects);
+
+        assertThat(recover()).contains("orders/0: 5 messages, offsets 0-4\n");
+    }
+
     @Test
     void refusalsChangeNothing() throws IOException {
         assertThatThrownBy(() -> run(false, true)).hasMessageContaining("not an mq data directory");

@@ -1,0 +1,38 @@
+package io.mq.core.state;
+
+import io.mq.core.message.PartitionId;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Offsets in the middle of a partition that {@code mq recover} has given up. Every replica lacks them, so tiered storage
+ * may pass them. Any other missing offsets are damage, of which another replica may have an intact copy.
+ *
+ * <p>A gap is the row {@code gap/<topic id>/<partition>/<start>} of {@link FeatureLevel#NUMBERS}, with the exclusive end
+ * as its value. Only a recovery changes these rows.
+ */
+public record LogGap(PartitionId partition, long start, long end) {
+
+    private static final String PREFIX = "gap/";
+
+    static List<LogGap> allOf(StateImage image) {
+        return image.rows(FeatureLevel.NUMBERS).entrySet().stream()
+                .filter(row -> row.getKey().startsWith(PREFIX))
+                .map(row -> parse(row.getKey(), row.getValue()))
+                .toList();
+    }
+
+    private static LogGap parse(String name, long end) {
+        String[] parts = name.split("/", -1);
+        PartitionId partition = new PartitionId(Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
+        return new LogGap(partition, Long.parseLong(parts[3]), end);
+    }
+
+    /** Replaces the gaps among the rows of {@link FeatureLevel#NUMBERS}. */
+    public static void replaceAll(Map<String, Long> numbers, List<LogGap> gaps) {
+        numbers.keySet().removeIf(name -> name.startsWith(PREFIX));
+        for (LogGap gap : gaps) {
+            numbers.put(PREFIX + gap.partition.topicId() + "/" + gap.partition.partition() + "/" + gap.start, gap.end);
+        }
+    }
+}
