@@ -8,15 +8,27 @@ import java.util.function.Function;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** The content of an object. Reports every failure as a failure of the store. */
+/** The content of an object. Resumes after a broken connection, and reports every failure as a failure of the store. */
 final class Download extends InputStream {
 
-    private final ResponseInputStream<GetObjectResponse> body;
-    private final Function<Exception, ObjectStoreException> failure;
-    private long remainingBytes;
+    /** The SDK does not retry once the body has begun, so one reset connection would otherwise end a whole restore. */
+    private static final int RESUMES_MAX = 2;
 
-    Download(ResponseInputStream<GetObjectResponse> body, Function<Exception, ObjectStoreException> failure) {
+    /** Requests the object, or the part that an HTTP range names if it is not null. */
+    interface Request {
+        ResponseInputStream<GetObjectResponse> send(String range) throws ObjectStoreException;
+    }
+
+    private final Request request;
+    private final Function<Exception, ObjectStoreException> failure;
+    private ResponseInputStream<GetObjectResponse> body;
+    private long position;
+    private long remainingBytes;
+    private int resumes;
+
+    Download(ResponseInputStream<GetObjectResponse> body, Request request, Function<Exception, ObjectStoreException> failure) {
         this.body = body;
+        this.request = request;
         this.failure = failure;
         this.remainingBytes = Objects.requireNonNullElse(body.response().contentLength(), Long.MAX_VALUE);
     }
@@ -32,10 +44,26 @@ final class Download extends InputStream {
         try {
             int count = length == 0 ? 0 : body.read(target, from, length);
             remainingBytes = count < 0 ? 0 : remainingBytes - count;
+            position += Math.max(0, count);
             return count;
         } catch (IOException | RuntimeException e) {
-            throw failure.apply(e);
+            if (resumes++ >= RESUMES_MAX || !tryResume()) {
+                throw failure.apply(e);
+            }
+            return read(target, from, length);
         }
+    }
+
+    private boolean tryResume() throws ObjectStoreException {
+        body.abort();
+        ResponseInputStream<GetObjectResponse> rest = request.send("bytes=" + position + "-");
+        // The server may have ignored the range, or the object may have been replaced.
+        if (!Objects.equals(rest.response().contentLength(), remainingBytes) || !Objects.equals(rest.response().eTag(), body.response().eTag())) {
+            rest.abort();
+            return false;
+        }
+        body = rest;
+        return true;
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.mq.ejb.s3;
 
+import io.mq.core.objectstore.ObjectStore.Content;
+import java.util.Locale;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectKeys;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.S3Config;
 import java.io.IOException;
+import software.amazon.awssdk.utils.Md5Utils;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.function.Function;
@@ -21,6 +24,9 @@ final class S3ObjectStore implements ObjectStore {
     private final S3Config config;
     private final S3Connection connection;
 
+    /** Whether the server has demanded a digest, as AWS does with Object Lock. It costs a second pass over each upload. */
+    private volatile boolean needsMd5;
+
     S3ObjectStore(S3Config config) {
         this.config = config;
         this.connection = new S3Connection(config);
@@ -34,21 +40,31 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public void put(String key, long bytes, Content content) throws IOException {
         String name = name(key);
+        String md5 = needsMd5 ? md5(content) : null;
         Upload upload = new Upload(key, bytes, content);
         try (upload) {
-            call("write", key, s3 -> s3.putObject(put -> put.bucket(config.bucket()).key(name), upload.body()));
+            call("write", key, s3 -> s3.putObject(put -> put.bucket(config.bucket()).key(name).contentMD5(md5), upload.body()));
         } catch (ObjectStoreException e) {
             upload.rethrowFailure();
-            throw e;
+            if (md5 != null || !e.getMessage().toLowerCase(Locale.ROOT).contains("content-md5")) {
+                throw e;
+            }
+            needsMd5 = true;
+            put(key, bytes, content);
+        }
+    }
+
+    private static String md5(Content content) throws IOException {
+        try (InputStream in = content.open()) {
+            return Md5Utils.md5AsBase64(in);
         }
     }
 
     @Override
     public InputStream get(String key) throws IOException {
         String name = name(key);
-        return new Download(
-                call("read", key, s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name))),
-                e -> failure("read", key, e));
+        Download.Request request = range -> call("read", key, s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name).range(range)));
+        return new Download(request.send(null), request, e -> failure("read", key, e));
     }
 
     @Override
@@ -141,6 +157,9 @@ final class S3ObjectStore implements ObjectStore {
     private static String advice(int status, String code) {
         if (code.equals("NoSuchBucket")) {
             return "create the bucket or correct mq.store.url";
+        }
+        if (code.equals("InvalidObjectState")) {
+            return "restore the object from its archive storage class, and remove the rule that archived it";
         }
         if (status == 401 || status == 403 || code.contains("Token")) {
             return "check the store's credentials, their permissions and this machine's clock";

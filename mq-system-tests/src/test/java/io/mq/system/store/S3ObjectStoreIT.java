@@ -145,14 +145,28 @@ class S3ObjectStoreIT extends ObjectStoreContract {
     }
 
     @Test
-    void cutOrStalledDownloadFails() throws IOException {
-        put("a", 2 * MIB);
-        proxy.cut(1, MIB);
+    void cutOrStalledDownloadIsResumedTwice() throws IOException {
+        put("a", 4 * MIB);
+        proxy.cut(2, MIB);
+        assertThat(get("a")).isEqualTo(content(4 * MIB));
+        proxy.cut(3, MIB);
         assertFails(() -> get("a"), "cannot read");
 
         set("timeout", "300ms");
-        proxy.stall(3, MIB);
+        proxy.stall(9, MIB);
         assertFails(() -> get("a"), "timed out");
+    }
+
+    @Test
+    void digestIsSentOnceTheServerDemandsIt() throws IOException {
+        String refusal = "<Error><Code>InvalidRequest</Code><Message>Content-MD5 is required with Object Lock</Message></Error>";
+        proxy.respond(1, 400, refusal);
+        put("a", 100);
+        assertThat(get("a")).isEqualTo(content(100));
+
+        proxy.respond(1, 400, refusal);
+        assertFails(() -> put("b", 100), "Object Lock");
+        assertThat(proxy.answeredHeaders()).filteredOn(header -> header.startsWith("Content-MD5")).hasSize(1);
     }
 
     @Test
