@@ -124,6 +124,13 @@ groups:
           summary: "{{ $labels.job }} has a snapshot schedule, but no snapshot has succeeded"
           description: "'mq snapshot status' shows whether snapshots fail or the first one is still running."
 
+      - alert: MqSnapshotDamaged
+        expr: max by (job) (mq_snapshot_damaged_objects) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The last snapshot of {{ $labels.job }} cannot be restored in full
+          description: "'mq snapshot verify --deep' names the objects. 'mq snapshot create' replaces all but tiered segments."
+
       - alert: MqSnapshotsFailing
         expr: sum by (job) (increase(mq_snapshot_failures_total[15m])) > 0
         for: 30m

@@ -93,4 +93,11 @@ class SnapshotCommandTest extends WithRecordingNode {
         assertThat(mq.run("__complete snapshot re").ok()).isEqualTo("restore\n");
         assertThat(mq.run("__complete snapshot list --st").ok()).isEqualTo("--store-url\n");
     }
+
+    @Test
+    void damageHasTheSameExitStatusAsOffline() {
+        responses = List.of(QUEUED, "200 {'state': 'failed', 'reason': 'CORRUPT_DATA', 'error': 'take a new one'}");
+
+        assertThat(mq.run("snapshot verify").failed(6)).contains("take a new one");
+    }
 }

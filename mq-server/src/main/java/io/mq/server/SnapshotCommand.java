@@ -77,9 +77,15 @@ final class SnapshotCommand {
                         + " writing or, for a tiered segment, when it is read.")
         private boolean isSinglePass;
 
+        @Option(
+                names = "--allow-loss",
+                description = "If objects are missing or damaged, restore the rest and list the lost offsets. Overrides --single-pass.")
+        private boolean allowsLoss;
+
         @Override
         public Integer call() throws IOException {
-            return run("restore", Map.of("snapshot", id, "deep", Boolean.toString(!isSinglePass), "settings", serverOptions()));
+            String mode = allowsLoss ? "ALLOW_LOSS" : isSinglePass ? "SINGLE_PASS" : "VERIFIED";
+            return run("restore", Map.of("snapshot", id, "mode", mode, "settings", serverOptions()));
         }
     }
 }

@@ -109,6 +109,8 @@ public record SnapshotCommand(CliInvocation call) {
                     String storeUrl,
             @Option(names = "--data-dir", paramLabel = "DIR", description = "The directory to restore into.")
                     String directory,
+            @Option(names = "--allow-loss", description = "Restore what is intact, and list the lost offsets.")
+                    boolean allowsLoss,
             @Option(names = "--single-pass", description = "Do not verify the checksums before writing.")
                     boolean isSinglePass) {
         throw offline("restore");

@@ -35,7 +35,8 @@ final class SnapshotJobOptions {
         Json job = awaitEnd(call, started, verb);
         call.show(job, report -> job.texts("problems").forEach(call.shell()::printStatus));
         if (!job.text("state").equals("succeeded")) {
-            throw ExitException.failed(job.text("error"));
+            String error = job.text("error");
+            throw "CORRUPT_DATA".equals(job.text("reason")) ? ExitException.damaged(error) : ExitException.failed(error);
         }
         if (!call.isJson()) {
             call.shell().printStatus(success.apply(job));

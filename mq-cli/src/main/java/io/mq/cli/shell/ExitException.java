@@ -15,6 +15,9 @@ public class ExitException extends RuntimeException {
     private static final int FAILED = 1;
     private static final int USAGE_ERROR = 2;
 
+    /** The status that the server and the offline commands use for damaged data. */
+    private static final int DAMAGED = 6;
+
     /** The exit status that shells report for a program killed by SIGPIPE. */
     private static final int BROKEN_PIPE = 141;
 
@@ -35,6 +38,10 @@ public class ExitException extends RuntimeException {
 
     public static ExitException failed(String what, IOException cause) {
         return failed(what + ": " + describe(cause));
+    }
+
+    public static ExitException damaged(String message) {
+        return new ExitException(DAMAGED, message);
     }
 
     public static ExitException usageError(String message) {

@@ -42,6 +42,14 @@ public record Manifest(SnapshotSummary summary, List<ShardFiles> shards) {
         }
     }
 
+    public Stream<Segment> segments() {
+        return shards.stream().flatMap(shard -> shard.segments().stream());
+    }
+
+    public Stream<StoredObject> tiered() {
+        return shards.stream().flatMap(shard -> shard.tiered().stream());
+    }
+
     public SnapshotId id() {
         return summary.id();
     }

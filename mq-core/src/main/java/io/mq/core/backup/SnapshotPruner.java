@@ -1,5 +1,9 @@
 package io.mq.core.backup;
 
+import io.mq.core.objectstore.StoredObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.stream.Collectors;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.objectstore.ObjectStore;
@@ -32,14 +36,17 @@ public final class SnapshotPruner {
      *
      * @param keep how many of the newest snapshots to keep; at least 1
      * @param deadTiered the names of tiered segments that the cluster had stopped using before the epoch began
+     * @param damaged the objects in which a verification has found damage
      */
-    public static List<SnapshotId> prune(ObjectStore store, StoreEpoch epoch, int keep, Set<String> deadTiered, Progress progress) throws IOException {
+    public static List<SnapshotId> prune(ObjectStore store, StoreEpoch epoch, int keep, Set<String> deadTiered, Set<StoredObject> damaged, Progress progress) throws IOException {
         SnapshotRepository repository = new SnapshotRepository(store);
-        List<SnapshotId> kept = epoch.snapshots().stream().limit(keep).toList();
-        List<SnapshotId> expired = epoch.snapshots().stream().skip(keep).toList();
+        List<SnapshotId> kept = new ArrayList<>(epoch.snapshots().stream().limit(keep).toList());
+        List<SnapshotId> expired = new ArrayList<>(epoch.snapshots().stream().skip(keep).toList());
         Map<String, Long> unused = epoch.history().list(store, "");
         if (!expired.isEmpty()) {
-            requireComplete(store, repository.read(kept.get(0)), unused);
+            Set<StoredObject> lost = lostTiered(store, repository.read(kept.get(0)), unused, damaged);
+            kept.addAll(withLastCopies(repository, epoch.snapshots(), lost));
+            expired.removeAll(kept);
         }
         for (SnapshotId id : kept) {
             repository.read(id).objects().forEach(object -> unused.remove(object.name()));
@@ -60,14 +67,34 @@ public final class SnapshotPruner {
         return expired;
     }
 
-    private static void requireComplete(ObjectStore store, Manifest newest, Map<String, Long> sizes) {
-        List<String> problems = SnapshotVerifier.verifySizes(store, newest, sizes);
-        if (!problems.isEmpty()) {
+    /** Returns the snapshot's unusable tiered segments. Throws on any other damage, which a new snapshot would repair. */
+    private static Set<StoredObject> lostTiered(ObjectStore store, Manifest newest, Map<String, Long> sizes, Set<StoredObject> damaged) {
+        Set<StoredObject> lost = new HashSet<>(SnapshotVerifier.verifySizes(store, newest, sizes).keySet());
+        newest.objects().filter(damaged::contains).forEach(lost::add);
+        if (newest.tiered().filter(lost::contains).count() < lost.size()) {
             throw BrokerException.of(
                     Reason.SNAPSHOT_FAILED,
-                    "nothing was pruned, because the newest snapshot, %s, is incomplete: %s; run 'mq snapshot create' first"
-                            .formatted(newest.id(), problems.get(0)));
+                    "nothing was pruned, because the newest snapshot, %s, has missing or damaged objects; run 'mq snapshot create' first"
+                            .formatted(newest.id()));
         }
+        return lost;
+    }
+
+    /** Returns, for each lost tiered segment, the newest snapshot that saved the segment before it was tiered. */
+    private static List<SnapshotId> withLastCopies(SnapshotRepository repository, List<SnapshotId> newestFirst, Set<StoredObject> lost) throws IOException {
+        Set<String> wanted = lost.stream().map(SnapshotPruner::place).collect(Collectors.toCollection(HashSet::new));
+        List<SnapshotId> found = new ArrayList<>();
+        for (SnapshotId id : newestFirst) {
+            if (!wanted.isEmpty() && wanted.removeAll(repository.read(id).segments().map(segment -> place(segment.parts().get(0))).collect(Collectors.toSet()))) {
+                found.add(id);
+            }
+        }
+        return found;
+    }
+
+    /** Returns the topic id, log and first offset from the name of a part or a tiered segment. */
+    private static String place(StoredObject object) {
+        return object.name().replaceFirst("\\w+/(.*/)0*(\\d+)-.*", "$1$2");
     }
 
     private static boolean hasNumberUpTo(Pattern pattern, String name, long max) {

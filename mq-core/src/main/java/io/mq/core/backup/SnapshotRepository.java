@@ -1,5 +1,7 @@
 package io.mq.core.backup;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
@@ -44,22 +46,24 @@ public final class SnapshotRepository {
     }
 
     public Listing list() throws IOException {
-        List<SnapshotSummary> snapshots = new ArrayList<>();
-        List<String> unreadable = new ArrayList<>();
-        for (SnapshotId id : ids()) {
+        Queue<SnapshotSummary> found = new ConcurrentLinkedQueue<>();
+        Queue<String> unreadable = new ConcurrentLinkedQueue<>();
+        Transfers.forEach(ids(), id -> {
             try {
-                snapshots.add(decode(id, ManifestCodec.SUMMARY_BYTES_MAX, ManifestCodec::decodeSummary));
+                found.add(decode(id, ManifestCodec.SUMMARY_BYTES_MAX, ManifestCodec::decodeSummary));
             } catch (CorruptObjectException e) {
                 unreadable.add(e.getMessage());
             } catch (NoSuchObjectException e) {
                 // The snapshot has just been pruned.
             }
-        }
+        });
+        List<SnapshotSummary> snapshots = new ArrayList<>(found);
+        snapshots.sort(Comparator.comparing(each -> each.id().number(), Comparator.reverseOrder()));
         // Within a history, the numbers give the order even if a clock was wrong.
         Map<History, Instant> latest = new HashMap<>();
         snapshots.forEach(each -> latest.putIfAbsent(each.id().history(), each.time()));
         snapshots.sort(Comparator.comparing(each -> latest.get(each.id().history()), Comparator.reverseOrder()));
-        return new Listing(snapshots, unreadable);
+        return new Listing(snapshots, unreadable.stream().sorted().toList());
     }
 
     /** Returns the snapshots of one history, newest first. */

@@ -1,5 +1,6 @@
 package io.mq.core.backup;
 
+import java.util.Set;
 import java.io.FilterInputStream;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.SnapshotPiece;
@@ -49,12 +50,16 @@ public final class SnapshotUploader {
     /** The content of one shard. */
     public record Source(OutgoingSnapshot files, List<StoredObject> tiered) {}
 
-    /** @param isFull whether to upload everything, which replaces objects that were damaged in the store */
-    public SnapshotUploader(ObjectStore store, StoreEpoch epoch, boolean isFull, Progress progress) throws IOException {
+    /**
+     * @param isFull whether to upload everything, which replaces objects that were damaged in the store
+     * @param damaged the objects that must not be reused, although the store may list them
+     */
+    public SnapshotUploader(ObjectStore store, StoreEpoch epoch, boolean isFull, Set<StoredObject> damaged, Progress progress) throws IOException {
         this.store = store;
         this.id = epoch.next();
         this.progress = progress;
-        this.existing = isFull ? Map.of() : id.history().list(store, "backup/");
+        this.existing = isFull ? new HashMap<>() : id.history().list(store, "backup/");
+        damaged.forEach(object -> existing.remove(object.name()));
         if (!isFull && epoch.last().isPresent()) {
             loadPrevious(epoch.last().get());
         }
@@ -62,8 +67,7 @@ public final class SnapshotUploader {
 
     private void loadPrevious(SnapshotId last) throws IOException {
         try {
-            new SnapshotRepository(store).read(last).shards().stream()
-                    .flatMap(shard -> shard.segments().stream())
+            new SnapshotRepository(store).read(last).segments()
                     .filter(segment -> !segment.isDamaged() && segment.parts().stream().allMatch(this::exists))
                     .forEach(segment -> previous.put(segment.path(), segment));
         } catch (CorruptObjectException e) {

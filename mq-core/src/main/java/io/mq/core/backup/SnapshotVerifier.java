@@ -1,5 +1,8 @@
 package io.mq.core.backup;
 
+import io.mq.core.objectstore.StoredObject;
+import java.util.Comparator;
+import java.util.concurrent.ConcurrentSkipListMap;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
@@ -21,32 +24,36 @@ public final class SnapshotVerifier {
      *
      * @param isDeep whether to download each object and verify its checksum, instead of checking only its size
      */
-    public static List<String> verify(ObjectStore store, Manifest manifest, boolean isDeep, Progress progress) throws IOException {
+    public static Map<StoredObject, String> verify(ObjectStore store, Manifest manifest, boolean isDeep, Progress progress) throws IOException {
         History history = manifest.id().history();
         if (!isDeep) {
             return verifySizes(store, manifest, history.list(store, ""));
         }
         progress.expect(manifest.summary().bytes());
-        Queue<String> problems = new ConcurrentLinkedQueue<>();
+        Map<StoredObject, String> problems = newProblems();
         Transfers.forEach(manifest.objects().toList(), object -> {
             try {
                 object.download(store, history, (bytes, position) -> progress.advance(bytes.remaining()));
             } catch (NoSuchObjectException | CorruptObjectException e) {
-                problems.add(e.getMessage());
+                problems.put(object, e.getMessage());
             }
         });
-        return problems.stream().sorted().toList();
+        return problems;
     }
 
-    static List<String> verifySizes(ObjectStore store, Manifest manifest, Map<String, Long> sizes) {
-        List<String> problems = new ArrayList<>();
+    private static Map<StoredObject, String> newProblems() {
+        return new ConcurrentSkipListMap<>(Comparator.comparing(StoredObject::name));
+    }
+
+    static Map<StoredObject, String> verifySizes(ObjectStore store, Manifest manifest, Map<String, Long> sizes) {
+        Map<StoredObject, String> problems = newProblems();
         manifest.objects().forEach(object -> {
             String key = manifest.id().history().key(object.name());
             Long size = sizes.get(object.name());
             if (size == null) {
-                problems.add(new NoSuchObjectException(store, key).getMessage());
+                problems.put(object, new NoSuchObjectException(store, key).getMessage());
             } else if (size != object.bytes()) {
-                problems.add(new CorruptObjectException(store, key, "it has %d bytes instead of %d".formatted(size, object.bytes())).getMessage());
+                problems.put(object, new CorruptObjectException(store, key, "it has %d bytes instead of %d".formatted(size, object.bytes())).getMessage());
             }
         });
         return problems;

@@ -27,7 +27,7 @@ public record StoredObject(String name, long bytes, int crc) {
     }
 
     /**
-     * Downloads and verifies the object. The caller must discard the bytes if this method throws.
+     * Downloads and verifies the object. If this method throws, the target may have received wrong bytes.
      *
      * @throws CorruptObjectException if the size or the checksum differs
      */
@@ -39,6 +39,7 @@ public record StoredObject(String name, long bytes, int crc) {
         try (InputStream in = store.get(key)) {
             for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; position += count) {
                 if (position + count > bytes) {
+                    target.write(ByteBuffer.wrap(buffer, 0, (int) (bytes - position)), position);
                     throw new CorruptObjectException(store, key, "it is longer than %d bytes".formatted(bytes));
                 }
                 found.update(buffer, 0, count);

@@ -24,7 +24,7 @@ class SnapshotPrunerTest {
         repository.stage(new Manifest(new SnapshotSummary(id, Instant.EPOCH, "1", 1, 1, 0, 0), List.of(shard)), 2);
         repository.publish(id, 2);
 
-        SnapshotPruner.prune(store, new StoreEpoch(id.history(), 3, 1, List.of(id)), 1, Set.of("tier/dead", "tier/in-snapshot"), Progress.NONE);
+        SnapshotPruner.prune(store, new StoreEpoch(id.history(), 3, 1, List.of(id)), 1, Set.of("tier/dead", "tier/in-snapshot"), Set.of(), Progress.NONE);
 
         assertThat(id.history().list(store, "")).containsOnlyKeys(kept);
     }

@@ -31,6 +31,7 @@ final class BackupMetricSnapshots {
                         "mq_snapshot_interval_seconds",
                         "Time between scheduled snapshots; 0 without a schedule.",
                         status.config().interval().orElse(Duration.ZERO).toMillis() / 1000.0),
+                gauge("mq_snapshot_damaged_objects", "Objects of the last snapshot that this node found missing or damaged.", status.damagedObjects()),
                 gauge("mq_snapshot_running", "1 while this node takes a snapshot.", isRunning ? 1 : 0),
                 counter("mq_snapshot_failures", "Snapshots that failed on this node.", status.failures()),
                 counter("mq_snapshot_uploaded_bytes", "Bytes that this node uploaded for snapshots.", status.uploadedBytes()));

@@ -33,7 +33,7 @@ public final class OfflineCommands {
         return switch (command) {
             case "list" -> StoredSnapshots.task(StoredSnapshots::list);
             case "verify" -> StoredSnapshots.task(snapshots -> snapshots.verify(id, isDeep));
-            case "restore" -> StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, id, isDeep, options.get("settings")));
+            case "restore" -> StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, id, SnapshotRestore.Mode.valueOf(options.get("mode")), options.get("settings")));
             case "recover" -> new RecoverTask(options);
             default -> throw new IllegalArgumentException("unknown command " + command);
         };

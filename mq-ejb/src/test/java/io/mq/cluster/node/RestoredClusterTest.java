@@ -101,7 +101,7 @@ class RestoredClusterTest {
                 System.out,
                 System.out,
                 path -> {});
-        StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, "", true, "")).run(context);
+        StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, "", SnapshotRestore.Mode.VERIFIED, "")).run(context);
     }
 
     private static void publishToEachShard(Broker broker) {

@@ -1,5 +1,8 @@
 package io.mq.core.broker.backup;
 
+import io.mq.core.objectstore.StoredObject;
+import java.util.Collection;
+import java.util.Map;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.backup.Manifest;
@@ -49,6 +52,7 @@ final class SnapshotOperations {
     private final ConsistentCut cut;
     private final BrokerPlatform platform;
     private final String version;
+    private final KnownDamage damage = new KnownDamage();
 
     SnapshotOperations(ObjectStore store, Shards shards, ConsistentCut cut, BrokerPlatform platform, String version) {
         this.store = store;
@@ -88,7 +92,7 @@ final class SnapshotOperations {
         for (Duration timeout : CUT_TIMEOUTS) {
             StoreEpoch epoch = beginEpoch();
             job.setSnapshot(epoch.next());
-            SnapshotUploader uploader = new SnapshotUploader(store, epoch, isFull, job);
+            SnapshotUploader uploader = new SnapshotUploader(store, epoch, isFull, damage.objects(), job);
             // A cut pauses every shard, so first make sure that all of them can commit.
             shards.caughtUp().join();
             Instant time = platform.clock().instant().truncatedTo(ChronoUnit.MILLIS);
@@ -96,7 +100,7 @@ final class SnapshotOperations {
             Optional<List<SnapshotUploader.Source>> sources = cut.take(epoch.epoch(), timeout)
                     .map(checkpoints -> checkpoints.stream().map(SnapshotOperations::source).toList());
             if (sources.isPresent()) {
-                commit(upload(uploader, sources.get(), time), epoch);
+                commit(upload(uploader, sources.get(), time), epoch, job);
                 return;
             }
         }
@@ -122,41 +126,61 @@ final class SnapshotOperations {
         }
     }
 
-    private void commit(Manifest manifest, StoreEpoch epoch) throws IOException {
+    private void commit(Manifest manifest, StoreEpoch epoch, JobProgress job) throws IOException {
         SnapshotSummary summary = manifest.summary();
-        List<String> problems = SnapshotVerifier.verify(store, manifest, false, Progress.NONE);
-        if (!problems.isEmpty()) {
-            throw failed("the snapshot would be incomplete: %s; put the object back, and check that nothing else changes the store".formatted(problems.get(0)));
+        Map<StoredObject, String> problems = SnapshotVerifier.verify(store, manifest, false, Progress.NONE);
+        problems.values().forEach(job::problem);
+        // No retry brings back a lost tiered segment, so failing for one would prevent every backup of the other data.
+        if (manifest.tiered().filter(problems::containsKey).count() < problems.size()) {
+            throw failed("objects disappeared from the store during the snapshot; check that nothing else changes the store, and try again");
         }
         repository.stage(manifest, epoch.epoch());
         CommitSnapshotCommand commit = new CommitSnapshotCommand(epoch.epoch(), summary.id().number(), summary.time().toEpochMilli());
         if (!shards.catalog().journal().submit(commit).join()) {
             throw superseded();
         }
+        damage.verified(manifest, false, problems.keySet(), manifest);
         repository.publish(summary.id(), epoch.epoch());
         LOG.log(Level.INFO, "Snapshot {0} is complete in {1}: {2} bytes, of which {3} are new", summary.id(), store.url(), summary.bytes(), summary.addedBytes());
     }
 
     /** Verifies a snapshot, by default the newest one of this cluster. */
     void verify(Optional<SnapshotId> named, boolean isDeep, JobProgress job) throws IOException {
+        Optional<SnapshotId> last = shards.catalog().state().store().lastSnapshot().map(commit -> new SnapshotId(history(), commit.number()));
         SnapshotId id = named.isPresent()
                 ? named.get()
                 : repository.ids(history()).stream().findFirst().orElseThrow(() -> notFound("of this cluster"));
         job.setSnapshot(id);
-        List<String> problems;
+        Collection<String> problems;
         try {
-            problems = SnapshotVerifier.verify(store, repository.read(id), isDeep, job);
+            Manifest manifest = repository.read(id);
+            Map<StoredObject, String> found = SnapshotVerifier.verify(store, manifest, isDeep, job);
+            if (last.isPresent() && id.history().equals(history())) {
+                remember(manifest, isDeep, found.keySet(), last.get());
+            }
+            problems = found.values();
         } catch (NoSuchObjectException e) {
             throw notFound(id.toString());
         } catch (CorruptObjectException e) {
+            last.filter(id::equals).ifPresent(damage::manifestDamaged);
             problems = List.of(e.getMessage());
         }
         problems.forEach(job::problem);
         if (!problems.isEmpty()) {
-            throw BrokerException.of(
-                    Reason.CORRUPT_DATA,
-                    "snapshot %s cannot be restored (missing or damaged objects: %d); take a new one with 'mq snapshot create --full'".formatted(id, problems.size()));
+            throw BrokerException.of(Reason.CORRUPT_DATA, KnownDamage.describe(id, problems.size()));
         }
+    }
+
+    private void remember(Manifest checked, boolean isDeep, Set<StoredObject> found, SnapshotId last) throws IOException {
+        try {
+            damage.verified(checked, isDeep, found, checked.id().equals(last) ? checked : repository.read(last));
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            damage.manifestDamaged(last);
+        }
+    }
+
+    KnownDamage damage() {
+        return damage;
     }
 
     void prune(int keep, JobProgress job) throws IOException {
@@ -178,7 +202,7 @@ final class SnapshotOperations {
     /** Begins the epoch only after the dead segments are known, which fences any snapshot that still refers to them. */
     private List<SnapshotId> prune(int keep, Set<String> deadTiered, Progress progress) throws IOException {
         try {
-            return SnapshotPruner.prune(store, beginEpoch(), keep, deadTiered, progress);
+            return SnapshotPruner.prune(store, beginEpoch(), keep, deadTiered, damage.objects(), progress);
         } catch (CorruptObjectException e) {
             throw failed("nothing was deleted, because %s; remove that manifest from the store".formatted(e.getMessage()));
         }

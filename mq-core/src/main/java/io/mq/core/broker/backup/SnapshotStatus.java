@@ -14,7 +14,9 @@ import java.util.Optional;
  * @param last the cluster's last committed snapshot, which every node knows
  * @param lastTime when that snapshot began
  * @param jobs this node's recent jobs, newest first
- * @param problem what went wrong in this node's last snapshot or cleanup, while it leads the catalog shard
+ * @param problem what went wrong in this node's last snapshot or cleanup, while it leads the catalog shard, or
+ *     else the damage in the last snapshot
+ * @param damagedObjects how many objects of the last snapshot this node has found missing or damaged
  * @param failures the number of snapshots that have failed on this node since it started
  * @param uploadedBytes the bytes that this node has uploaded for snapshots since it started
  */
@@ -26,5 +28,6 @@ public record SnapshotStatus(
         Optional<Instant> lastTime,
         List<SnapshotJob> jobs,
         Optional<String> problem,
+        int damagedObjects,
         long failures,
         long uploadedBytes) {}

@@ -146,14 +146,17 @@ public final class Snapshots {
     public synchronized SnapshotStatus status() {
         Optional<History> history = Optional.of(state().historyId()).filter(id -> id != 0).map(History::new);
         Optional<CommitSnapshotCommand> last = state().lastSnapshot();
+        Optional<SnapshotId> lastId = history.flatMap(own -> last.map(snapshot -> new SnapshotId(own, snapshot.number())));
+        int damaged = operations.flatMap(steps -> lastId.map(steps.damage()::countIn)).orElse(0);
         return new SnapshotStatus(
                 store.map(ObjectStore::url),
                 config,
                 history,
-                history.flatMap(own -> last.map(snapshot -> new SnapshotId(own, snapshot.number()))),
+                lastId,
                 last.map(snapshot -> Instant.ofEpochMilli(snapshot.timeMillis())),
                 jobs.stream().map(JobProgress::describe).toList(),
-                problems.values().stream().findFirst(),
+                problems.values().stream().findFirst().or(() -> lastId.filter(id -> damaged > 0).map(id -> KnownDamage.describe(id, damaged))),
+                damaged,
                 failures,
                 uploadedBytes);
     }

@@ -144,4 +144,11 @@ public final class NewIdentity {
         disk.delete(blocker.file(root));
         disk.forceDirectory(root);
     }
+
+    /** Ends like {@link #finish}, but blocks starts until another command has completed the directory. */
+    void handOver(StartBlocker next) throws IOException {
+        context.chown().accept(root);
+        disk.rename(blocker.file(root), next.file(root));
+        disk.forceDirectory(root);
+    }
 }

@@ -25,8 +25,13 @@ public final class SignInGuard {
     /** Durably marks the data directory if the catalog has users, rules, or topics that a signed-in user created. */
     static void markIfProtected(Disk disk, Path root, StateImage catalog) throws IOException {
         if (!catalog.rows(AccessState.ENTRIES).isEmpty()) {
-            disk.replace(root.resolve(MARKER), new byte[0]);
+            mark(disk, root);
         }
+    }
+
+    /** Durably marks the data directory. */
+    public static void mark(Disk disk, Path root) throws IOException {
+        disk.replace(root.resolve(MARKER), new byte[0]);
     }
 
     static boolean blocks(Disk disk, Path root, Configuration configuration) throws IOException {

@@ -1,5 +1,7 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.broker.shard.RequiredKeys;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.StorageSettings;
@@ -52,34 +54,59 @@ public final class SnapshotRestore {
     private final ObjectStore store;
     private final Manifest manifest;
 
+    private final RestoreLoss loss;
+
+    /** How a restore deals with missing and damaged objects. */
+    public enum Mode {
+        /** Verifies all checksums before the first write. */
+        VERIFIED,
+        /** Verifies only the sizes before the first write, and the checksums while writing. */
+        SINGLE_PASS,
+        /** Restores what is intact, and reports the rest. */
+        ALLOW_LOSS
+    }
+
     private interface Step {
         void run() throws IOException;
     }
 
-    private SnapshotRestore(OfflineContext context, ObjectStore store, Manifest manifest) {
+    private SnapshotRestore(OfflineContext context, ObjectStore store, Manifest manifest, RestoreLoss loss) {
         this.context = context;
         this.disk = context.disk();
         this.root = context.root();
         this.store = store;
         this.manifest = manifest;
+        this.loss = loss;
     }
 
     /**
      * Restores a snapshot, and prints what to do next.
      *
      * @param id the snapshot, or an empty string for the newest
-     * @param isDeep whether to verify the checksums before writing, and not only while writing
      * @param serverOptions the settings from the command line, which the node needs too
      */
-    public static void run(StoredSnapshots snapshots, String id, boolean isDeep, String serverOptions) throws IOException {
+    public static void run(StoredSnapshots snapshots, String id, Mode mode, String serverOptions) throws IOException {
         Manifest manifest = snapshots.choose(id);
-        SnapshotRestore restore = new SnapshotRestore(snapshots.context(), snapshots.store(), manifest);
+        RestoreLoss loss = new RestoreLoss(snapshots, manifest);
+        SnapshotRestore restore = new SnapshotRestore(snapshots.context(), snapshots.store(), manifest, loss);
         restore.requireEmptyDirectory();
         restore.requireSpace();
         List<StateImage> images = restore.readImages();
         images.forEach(new RequiredKeys(snapshots.context().keyring())::check);
-        snapshots.requireIntact(manifest, isDeep);
+        if (mode == Mode.ALLOW_LOSS) {
+            loss.add(snapshots.findDamage(manifest, true));
+        } else if (loss.includesImage()) {
+            throw snapshots.incomplete(manifest, "the state of a shard is missing or damaged");
+        } else {
+            snapshots.requireIntact(manifest, mode == Mode.VERIFIED);
+        }
         restore.write(images);
+        loss.print();
+        if (loss.includesImage()) {
+            throw new StartupException(
+                    StartupFailure.CORRUPT_DATA,
+                    "the segments are restored, but the state of a shard is lost; rebuild it with: mq recover%s --history %s".formatted(serverOptions, manifest.id().history()));
+        }
         RestoreReport.print(snapshots.context(), manifest, serverOptions);
     }
 
@@ -99,7 +126,7 @@ public final class SnapshotRestore {
     }
 
     private long segmentBytes() {
-        return manifest.shards().stream().flatMap(shard -> shard.segments().stream()).mapToLong(Manifest.Segment::bytes).sum();
+        return manifest.segments().mapToLong(Manifest.Segment::bytes).sum();
     }
 
     private void requireSpace() throws IOException {
@@ -139,9 +166,7 @@ public final class SnapshotRestore {
     private List<StateImage> readImages() throws IOException {
         List<StateImage> images = new ArrayList<>();
         for (Manifest.ShardFiles shard : manifest.shards()) {
-            ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(shard.image().bytes()));
-            shard.image().download(store, manifest.id().history(), (bytes, position) -> content.put(bytes));
-            StateImage image = StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(content.array())));
+            StateImage image = readImage(shard.image());
             if (image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L) > FeatureLevels.NEWEST) {
                 throw new StartupException(
                         StartupFailure.NEWER_DATA_FORMAT,
@@ -150,6 +175,16 @@ public final class SnapshotRestore {
             images.add(image);
         }
         return images;
+    }
+
+    private StateImage readImage(StoredObject object) throws IOException {
+        try {
+            return StoredImages.read(store, manifest.id().history(), object);
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            context.progress().println(e.getMessage());
+            loss.add(Set.of(object));
+            return StateImage.EMPTY;
+        }
     }
 
     @SuppressWarnings("try") // The lock only needs to be held.
@@ -164,10 +199,19 @@ public final class SnapshotRestore {
             for (ShardDirectory leftover : DataDirectory.shards(disk, root)) {
                 disk.deleteTree(leftover.topics().getParent());
             }
-            identity.copyTiered(store, manifest.id().history(), manifest.shards().stream().flatMap(shard -> shard.tiered().stream()).toList());
+            identity.copyTiered(store, manifest.id().history(), manifest.tiered().filter(object -> !loss.includes(object)).toList());
             writeShards(identity, images);
+            loss.save(images.get(0));
             SignInGuard.markIfProtected(disk, root, images.get(0));
-            identity.finish();
+            if (loss.includes(manifest.shards().get(0).image())) {
+                // It is unknown whether the node had users.
+                SignInGuard.mark(disk, root);
+            }
+            if (loss.includesImage()) {
+                identity.handOver(StartBlocker.RECOVER);
+            } else {
+                identity.finish();
+            }
         }
     }
 
@@ -175,16 +219,19 @@ public final class SnapshotRestore {
         Progress progress = new PrintedProgress(context, "Writing " + root);
         progress.expect(segmentBytes());
         List<Step> steps = new ArrayList<>();
-        // Creating the databases takes seconds, so it runs beside the downloads.
-        steps.add(() -> identity.write(images));
+        if (!loss.includesImage()) {
+            // Creating the databases takes seconds, so it runs beside the downloads.
+            steps.add(() -> identity.write(loss.sealAffectedSegments(images)));
+        }
         Set<Path> logs = new HashSet<>();
         for (int shard = 0; shard < images.size(); shard++) {
             ShardDirectory directory = new ShardDirectory(disk, root, shard);
+            disk.createDirectories(directory.topics());
             Map<Path, Integer> activeBytes = activeBytes(directory, images.get(shard));
             for (Manifest.Segment segment : manifest.shards().get(shard).segments()) {
                 Path file = directory.topics().resolve(segment.path());
                 logs.add(file.getParent());
-                steps.add(() -> download(segment, file, activeBytes.getOrDefault(file, 0), progress));
+                steps.add(loss.affects(segment) ? () -> loss.salvage(segment, file, progress) : () -> download(segment, file, activeBytes.getOrDefault(file, 0), progress));
             }
         }
         Transfers.forEach(steps, Step::run);
@@ -195,7 +242,7 @@ public final class SnapshotRestore {
     private static Map<Path, Integer> activeBytes(ShardDirectory directory, StateImage image) {
         Map<Path, Integer> sizes = new HashMap<>();
         image.rows(Logs.LOGS).forEach((id, log) -> sizes.put(
-                directory.partition(image.rows(Catalog.TOPICS).get(id.topicId()), id).resolve(NumberedFile.name(log.activeBase(), ".log")),
+                RestoreLoss.activeFile(directory, image, id),
                 log.activeBytes()));
         return sizes;
     }

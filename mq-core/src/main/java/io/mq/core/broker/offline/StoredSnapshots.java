@@ -1,5 +1,10 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.objectstore.StoredObject;
+import java.io.PrintStream;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Set;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.backup.SnapshotSummary;
@@ -48,11 +53,15 @@ public record StoredSnapshots(OfflineContext context, ObjectStore store) {
     /** Implements {@code mq snapshot list}. */
     public void list() throws IOException {
         SnapshotRepository.Listing listing = listing();
-        context.out().printf(ROW, "snapshot", "time", "shards", "topics", "size", "added", "version");
-        for (SnapshotSummary each : listing.snapshots()) {
-            context.out().printf(ROW, each.id(), time(each), each.shards(), each.topics(), PrintedProgress.size(each.bytes()), PrintedProgress.size(each.addedBytes()), each.version());
-        }
+        print(context.out(), listing.snapshots());
         listing.unreadable().forEach(problem -> context.progress().println("Warning: " + problem));
+    }
+
+    private static void print(PrintStream out, Collection<SnapshotSummary> snapshots) {
+        out.printf(ROW, "snapshot", "time", "shards", "topics", "size", "added", "version");
+        for (SnapshotSummary each : snapshots) {
+            out.printf(ROW, each.id(), time(each), each.shards(), each.topics(), PrintedProgress.size(each.bytes()), PrintedProgress.size(each.addedBytes()), each.version());
+        }
     }
 
     /** Implements {@code mq snapshot verify}. An empty id means the newest snapshot. */
@@ -93,30 +102,36 @@ public record StoredSnapshots(OfflineContext context, ObjectStore store) {
         if (!listing.unreadable().isEmpty()) {
             throw chooseAnother(StartupFailure.CORRUPT_DATA, "the newest snapshot is unknown, because " + listing.unreadable().get(0));
         }
-        SnapshotId newest = listing.snapshots().get(0).id();
-        History history = newest.history();
-        Map<Boolean, List<SnapshotSummary>> isInHistory = listing.snapshots().stream().collect(Collectors.partitioningBy(each -> each.id().history().equals(history)));
-        Instant began = isInHistory.get(true).stream().map(SnapshotSummary::time).min(Comparator.naturalOrder()).orElseThrow();
-        for (SnapshotSummary other : isInHistory.get(false)) {
-            if (!other.time().isBefore(began)) {
-                throw chooseAnother(StartupFailure.BAD_CONFIGURATION, "snapshots %s and %s are from different clusters that used this store during the same period".formatted(newest, other.id()));
-            }
+        Map<History, SnapshotSummary> newest = new LinkedHashMap<>();
+        listing.snapshots().forEach(each -> newest.putIfAbsent(each.id().history(), each));
+        if (newest.size() > 1) {
+            // The latest history may be a trial restore, or a node that was started on an empty disk after the disaster.
+            print(context.progress(), newest.values());
+            throw chooseAnother(StartupFailure.BAD_CONFIGURATION, "the store has snapshots of %d different clusters or restores, and the newest of each is shown above".formatted(newest.size()));
         }
-        isInHistory.get(false).stream().findFirst().ifPresent(other -> context.progress().printf("Using %s. The store also has older snapshots of another history, up to %s.%n", newest, other.id()));
-        return newest;
+        return listing.snapshots().get(0).id();
     }
 
     /** Prints the missing and damaged objects, and throws if there are any. */
     void requireIntact(Manifest manifest, boolean isDeep) throws IOException {
-        List<String> problems = SnapshotVerifier.verify(store, manifest, isDeep, new PrintedProgress(context, "Verifying snapshot " + manifest.id()));
-        problems.stream().limit(SHOWN_PROBLEMS_MAX).forEach(context.progress()::println);
-        if (!problems.isEmpty()) {
-            throw chooseAnother(StartupFailure.CORRUPT_DATA, "snapshot %s cannot be restored, because %d of its objects %s missing or damaged".formatted(manifest.id(), problems.size(), problems.size() == 1 ? "is" : "are"));
+        int count = findDamage(manifest, isDeep).size();
+        if (count > 0) {
+            throw incomplete(manifest, "%d of its objects %s missing or damaged".formatted(count, count == 1 ? "is" : "are"));
         }
-        manifest.shards().stream()
-                .flatMap(shard -> shard.segments().stream())
+    }
+
+    StartupException incomplete(Manifest manifest, String cause) {
+        return chooseAnother(StartupFailure.CORRUPT_DATA, "snapshot %s can be restored only in part (with --allow-loss), because %s".formatted(manifest.id(), cause));
+    }
+
+    /** Prints and returns the missing and damaged objects. */
+    Set<StoredObject> findDamage(Manifest manifest, boolean isDeep) throws IOException {
+        Map<StoredObject, String> problems = SnapshotVerifier.verify(store, manifest, isDeep, new PrintedProgress(context, "Verifying snapshot " + manifest.id()));
+        problems.values().stream().limit(SHOWN_PROBLEMS_MAX).forEach(context.progress()::println);
+        manifest.segments()
                 .filter(Manifest.Segment::isDamaged)
                 .forEach(segment -> context.progress().printf("Warning: %s was already damaged when the snapshot was taken, so some of its messages cannot be read. An older snapshot may have them.%n", segment.path()));
+        return problems.keySet();
     }
 
     private StartupException chooseAnother(StartupFailure failure, String finding) {

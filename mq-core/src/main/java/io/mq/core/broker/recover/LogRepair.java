@@ -5,6 +5,7 @@ import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentSalvage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

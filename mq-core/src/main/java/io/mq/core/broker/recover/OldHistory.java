@@ -1,5 +1,6 @@
 package io.mq.core.broker.recover;
 
+import io.mq.core.broker.offline.StoredImages;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
@@ -54,11 +55,9 @@ record OldHistory(ObjectStore store, History history) {
                 if (shard >= manifest.shards().size()) {
                     break;
                 }
-                StoredObject image = manifest.shards().get(shard).image();
-                ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(image.bytes()));
-                image.download(store, history, (bytes, position) -> content.put(bytes));
+                StateImage image = StoredImages.read(store, history, manifest.shards().get(shard).image());
                 report.found("Shard %d: missing state is taken from snapshot %s of %s.".formatted(shard, id, manifest.summary().time()));
-                return Optional.of(StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(content.array()))));
+                return Optional.of(image);
             } catch (CorruptObjectException | NoSuchObjectException e) {
                 report.found("Snapshot %s cannot be used: %s.".formatted(id, e.getMessage()));
             }

@@ -34,9 +34,6 @@ public final class Recovery {
 
     private static final String PLAN = "recover.plan";
 
-    /** The file that {@link SignInGuard} checks. It is needed here even if the users are lost. */
-    private static final String SIGN_IN_MARKER = "restored-with-users";
-
     private final OfflineContext context;
     private final Disk disk;
     private final Path root;
@@ -125,7 +122,7 @@ public final class Recovery {
         plan.files().apply(disk, root);
         identity.write(plan.images());
         if (plan.isProtected()) {
-            disk.replace(root.resolve(SIGN_IN_MARKER), new byte[0]);
+            SignInGuard.mark(disk, root);
         }
         disk.delete(root.resolve(PLAN));
         disk.forceDirectory(root);

@@ -1,5 +1,7 @@
 package io.mq.core.broker.backup;
 
+import io.mq.core.broker.tier.TierObjects;
+import io.mq.core.message.TopicConfig;
 import static org.awaitility.Awaitility.await;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
@@ -268,5 +270,41 @@ class SnapshotsTest {
         assertThatThrownBy(() -> IntStream.range(0, 9).forEach(i -> snapshots().create(false))).hasMessageContaining("at most 8");
         publish(1);
         reachable.complete(null);
+    }
+
+    @Test
+    void damageThatWasFoundIsAHealthProblemUntilTheNextSnapshotReplacesIt() throws IOException {
+        Manifest older = create();
+        create();
+        store.objects.get(firstPart(older))[500] ^= 1;
+        finished(snapshots().verify(Optional.of(older.id()), true));
+        finished(snapshots().verify(Optional.empty(), false));
+        assertThat(snapshots().status().problem().orElseThrow()).contains("cannot be restored in full");
+        assertThat(failure(snapshots().prune(OptionalInt.of(1)))).hasMessageContaining("nothing was pruned");
+
+        assertEqualsLocalFiles(create());
+        assertThat(snapshots().status().damagedObjects()).isZero();
+    }
+
+    @Test
+    void lostTieredSegmentStopsNeitherSnapshotsNorPruningAndItsLastCopyIsKept() throws IOException {
+        fixture.set("mq.checkpoint.interval", "100ms").restart();
+        fixture.broker().topics().create("tiered", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1))).join();
+        fixture.publish("tiered", "a".repeat(65_000));
+        SnapshotId withCopy = create().id();
+        fixture.publish("tiered", PAYLOAD);
+        await().atMost(SOON).until(() -> !TierObjects.of(fixture.store().load()).isEmpty());
+        String lost = withCopy.history().key(create().tiered().findFirst().orElseThrow().name());
+        byte[] content = store.objects.remove(lost);
+
+        SnapshotId incomplete = create().id();
+        assertThat(snapshots().status().damagedObjects()).isEqualTo(1);
+        finished(snapshots().prune(OptionalInt.of(1)));
+        assertThat(repository.ids(withCopy.history())).containsExactly(incomplete, withCopy);
+
+        store.objects.put(lost, content);
+        assertAllListedAreSound();
+        finished(snapshots().verify(Optional.empty(), false));
+        assertThat(snapshots().status().problem()).isEmpty();
     }
 }

@@ -99,7 +99,7 @@ final class SampleSnapshot {
         node.broker().queues().settle("jobs", "workers", List.of(settlement)).join();
     }
 
-    private static List<LeasedMessage> receive(BrokerFixture node) {
+    static List<LeasedMessage> receive(BrokerFixture node) {
         return node.broker().queues().receive(new WorkRequest("jobs", "workers", "w", "test", Optional.empty()), 10, Duration.ZERO).thenCompose(LeasedBatch::open).join();
     }
 

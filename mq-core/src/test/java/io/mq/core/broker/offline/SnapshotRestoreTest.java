@@ -1,5 +1,10 @@
 package io.mq.core.broker.offline;
 
+import io.mq.batch.RecordBatch;
+import io.mq.core.broker.recover.Readers;
+import io.mq.core.broker.recover.Recovery;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Due;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.backup.SnapshotSummary;
@@ -42,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import static io.mq.batch.Records.record;
 import static io.mq.core.broker.offline.SampleSnapshot.KEY;
 import static io.mq.core.broker.offline.SampleSnapshot.KEY_SETTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,7 +115,7 @@ class SnapshotRestoreTest {
     }
 
     private void restore(String id) throws IOException {
-        SnapshotRestore.run(snapshots(), id, true, " --data-dir " + root);
+        SnapshotRestore.run(snapshots(), id, SnapshotRestore.Mode.VERIFIED, " --data-dir " + root);
     }
 
     private String printed() {
@@ -189,7 +195,7 @@ class SnapshotRestoreTest {
     void damageFoundInASinglePassLeavesADirectoryThatDoesNotStart() {
         store.objects.get(partKey(1))[9] ^= 1;
 
-        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", false, "")).hasMessageContaining(partKey(1));
+        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, "")).hasMessageContaining(partKey(1));
         assertThatThrownBy(node::start).hasMessageContaining("'mq snapshot restore' has not finished");
     }
 
@@ -222,13 +228,60 @@ class SnapshotRestoreTest {
     }
 
     @Test
-    void newestIsChosenOnlyIfHistoriesFollowEachOther() throws IOException {
-        Instant time = newest.summary().time();
-        publishManifest(new SnapshotId(new History(1), 8), time.minusSeconds(60), newest.shards());
-        assertThat(snapshots().choose("").id()).isEqualTo(newest.id());
+    void laterSnapshotOfAnotherHistoryIsNotChosenByDefault() throws IOException {
+        publishManifest(new SnapshotId(new History(1), 1), newest.summary().time().plusSeconds(60), newest.shards());
 
-        publishManifest(new SnapshotId(new History(1), 9), time.plusSeconds(60), newest.shards());
         assertRefused("", StartupFailure.BAD_CONFIGURATION, "different clusters");
+        assertThat(printed()).contains(newest.id().toString(), "000000000001-1");
+    }
+
+    private void restoreWithLoss() throws IOException {
+        assertRefused("", StartupFailure.CORRUPT_DATA, "--allow-loss");
+        SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.ALLOW_LOSS, "");
+    }
+
+    @Test
+    void allowLossKeepsEveryIntactBatchAndNamesTheRest() throws IOException {
+        store.objects.keySet().removeIf(key -> key.contains("/backup/1/0/0-") || key.contains("/tier/"));
+        store.objects.get(newest.id().history().key("backup/2/0/1-3-1-9d28c03e"))[9] ^= 1;
+        restoreWithLoss();
+        StateImage checkpoint = node.store().load();
+        use(disk.afterPowerCut(Survival.NOTHING, new Random(1)));
+        node.store().replace(checkpoint);
+        node.start();
+
+        String lost = "Lost: history-2/0, offsets 0 to 0\nLost: history-2/0, offsets 1 to 1\nLost: orders-1/0, offsets 0 to 0\n";
+        assertThat(printed()).contains(lost);
+        assertThat(disk.content(root.resolve("restore-loss.txt"))).asString(StandardCharsets.UTF_8).isEqualTo(lost);
+        assertThatThrownBy(() -> node.fetch("orders", 0, 0)).hasCauseInstanceOf(BrokerException.class);
+        assertThat(node.fetch("orders", 0, 1)).containsExactly("second");
+        assertThat(node.fetch("history", 0, 2)).containsExactly("c");
+        assertThat(node.publish("orders", 0, "third").offset()).isEqualTo(2);
+        SampleSnapshot.snapshot(node.broker());
+    }
+
+    @Test
+    void nodeThatLostAllSegmentsStillSchedulesAndQueuesMessages() throws IOException {
+        store.objects.keySet().removeIf(key -> key.contains("/backup/"));
+        restoreWithLoss();
+        node.start().batchPublisher().publish("orders", OptionalInt.of(1), RecordBatch.of(List.of(record("later"))), Optional.empty(), new Due.After(Duration.ofHours(25))).join();
+        node.passTime(Duration.ofDays(2));
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.fetch("orders", 1, 0).equals(List.of("later")));
+        long offset = node.publish("jobs", "new").offset();
+        await().atMost(Duration.ofMinutes(1)).until(() -> SampleSnapshot.receive(node).stream().anyMatch(leased -> leased.message().offset() == offset));
+    }
+
+    @Test
+    void lostImageLeavesADirectoryThatRecoveryCompletes() throws IOException {
+        store.objects.remove(newest.id().history().key(newest.shards().get(0).image().name()));
+        assertThatThrownBy(this::restoreWithLoss).hasMessageContaining("mq recover --history " + newest.id().history());
+        assertThatThrownBy(node::start).hasMessageContaining("'mq recover' has not finished");
+
+        Readers readers = new Readers(directory -> Optional.empty(), (shard, cluster, position, visitor) -> Optional.empty());
+        Recovery.run(snapshots().context(), readers, Optional.of(store), new Recovery.Options(false, () -> true, newest.id().history().toString(), ""));
+
+        SampleSnapshot.assertRestored(node);
     }
 
     @Test
@@ -286,7 +339,7 @@ class SnapshotRestoreTest {
     @Test
     void repeatedRestoreReusesItsTieredCopies() throws IOException {
         store.objects.get(partKey(1))[9] ^= 1;
-        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", false, "")).isInstanceOf(CorruptObjectException.class);
+        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, "")).isInstanceOf(CorruptObjectException.class);
         store.objects.get(partKey(1))[9] ^= 1;
         store.hook = (method, key) -> assertThat(method).isIn("get", "list");
 

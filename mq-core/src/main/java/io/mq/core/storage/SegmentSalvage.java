@@ -1,4 +1,4 @@
-package io.mq.core.broker.recover;
+package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.Disk;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
 
 /** Finds the intact batches in a segment file that may be damaged anywhere. */
-final class SegmentSalvage {
+public final class SegmentSalvage {
 
     private static final int WINDOW_BYTES = 1 << 20;
 
@@ -31,7 +31,7 @@ final class SegmentSalvage {
      * @param endOffsetMax the base offset of the next segment
      * @return the end offset of the last batch whose header is intact
      */
-    static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {
+    public static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {
         try (DiskFile file = disk.open(path)) {
             return new SegmentSalvage(file, file.size()).scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
         }

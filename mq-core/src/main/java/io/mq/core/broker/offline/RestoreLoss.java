@@ -1,0 +1,197 @@
+package io.mq.core.broker.offline;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.Logs;
+import io.mq.core.state.StateImage;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.ShardDirectory;
+import java.io.Closeable;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
+import java.io.IOException;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/**
+ * Restores around the missing and damaged objects of a snapshot, and reports the lost offsets. They become gaps in
+ * their logs, so the rest of the state stays valid. Thread-safe once all objects have been added.
+ */
+final class RestoreLoss {
+
+    private static final String REPORT = "restore-loss.txt";
+
+    private final OfflineContext context;
+    private final Disk disk;
+    private final ObjectStore store;
+    private final Manifest manifest;
+    private final Set<StoredObject> objects = new HashSet<>();
+    private final Set<Gap> gaps = new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
+
+    /** @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown */
+    private record Gap(String log, long start, long end) {
+
+        @Override
+        public String toString() {
+            return "Lost: %s, offsets %d to %s".formatted(log, start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
+        }
+    }
+
+    RestoreLoss(StoredSnapshots snapshots, Manifest manifest) {
+        this.context = snapshots.context();
+        this.disk = context.disk();
+        this.store = snapshots.store();
+        this.manifest = manifest;
+    }
+
+    void add(Set<StoredObject> damaged) {
+        objects.addAll(damaged);
+    }
+
+    boolean includes(StoredObject object) {
+        return objects.contains(object);
+    }
+
+    boolean includesImage() {
+        return manifest.shards().stream().anyMatch(shard -> includes(shard.image()));
+    }
+
+    boolean affects(Manifest.Segment segment) {
+        return segment.parts().stream().anyMatch(this::includes);
+    }
+
+    static Path activeFile(ShardDirectory directory, StateImage image, PartitionId log) {
+        return segmentFile(directory.partition(image.rows(Catalog.TOPICS).get(log.topicId()), log), image.rows(Logs.LOGS).get(log).activeBase());
+    }
+
+    private static Path segmentFile(Path directory, long baseOffset) {
+        return directory.resolve(NumberedFile.name(baseOffset, ".log"));
+    }
+
+    /** Starts a new active segment wherever the old one will not have the size that the image records. */
+    List<StateImage> sealAffectedSegments(List<StateImage> images) {
+        List<StateImage> sealed = new ArrayList<>();
+        for (StateImage image : images) {
+            ShardDirectory directory = new ShardDirectory(disk, context.root(), sealed.size());
+            Set<Path> affected = manifest.shards().get(directory.shard()).segments().stream().filter(this::affects).map(segment -> directory.topics().resolve(segment.path())).collect(Collectors.toSet());
+            Map<PartitionId, LogState> logs = new HashMap<>(image.rows(Logs.LOGS));
+            logs.replaceAll((id, log) -> affected.contains(activeFile(directory, image, id)) ? new LogState(log.start(), log.end(), log.end(), 0, log.maxTimeMillis()) : log);
+            sealed.add(image.with(Logs.LOGS, logs));
+        }
+        return sealed;
+    }
+
+    /** Writes and fsyncs the intact batches of a segment, with a new file after each gap. */
+    void salvage(Manifest.Segment segment, Path path, Progress progress) throws IOException {
+        long end = segment.isDamaged() ? Long.MAX_VALUE : segment.endOffset();
+        Path scratch = path.resolveSibling(path.getFileName() + ".part").resolve(path.getFileName());
+        disk.createDirectories(scratch.getParent());
+        try (BatchWriter writer = new BatchWriter(path)) {
+            for (StoredObject part : segment.parts()) {
+                downloadUnverified(part, scratch);
+                var unused = SegmentSalvage.scan(disk, scratch, end, (batch, position) -> writer.append(batch));
+                disk.delete(scratch);
+                progress.advance(part.bytes());
+            }
+            writer.skipTo(end);
+        }
+        disk.deleteTree(scratch.getParent());
+    }
+
+    private void downloadUnverified(StoredObject part, Path target) throws IOException {
+        try (DiskFile file = disk.create(target)) {
+            part.download(store, manifest.id().history(), file::writeFully);
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            // Each batch has its own checksum, so the bytes that did arrive are still useful.
+        }
+    }
+
+    /** Durably writes the report into the data directory, if anything is lost. */
+    void save(StateImage catalog) throws IOException {
+        manifest.tiered().filter(this::includes).flatMap(object -> TieredSegment.parse(object.name(), object.bytes()).stream()).forEach(segment -> {
+            int topicId = segment.partition().topicId();
+            String topic = Optional.ofNullable(catalog.rows(Catalog.TOPICS).get(topicId)).map(Topic::name).orElse("unknown");
+            gaps.add(new Gap("%s-%d/%d".formatted(topic, topicId, segment.partition().partition()), segment.baseOffset(), segment.endOffset()));
+        });
+        Path report = context.root().resolve(REPORT);
+        if (gaps.isEmpty()) {
+            // An interrupted attempt may have written one.
+            disk.delete(report);
+        } else {
+            disk.replace(report, gaps.stream().map(gap -> gap + "\n").collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    void print() {
+        if (!gaps.isEmpty()) {
+            gaps.forEach(context.out()::println);
+            context.out().printf("Reading these offsets fails, so seek groups past them. The list is also in %s.%n%n", context.root().resolve(REPORT));
+        }
+    }
+
+    private final class BatchWriter implements Closeable {
+
+        private final Path directory;
+        private DiskFile file;
+        private long nextOffset;
+
+        BatchWriter(Path first) throws IOException {
+            directory = first.getParent();
+            nextOffset = NumberedFile.numberOf(first);
+            // This file may stay empty. A log opens only if it has a file at its start.
+            file = disk.create(first);
+        }
+
+        void append(RecordBatch batch) {
+            if (batch.baseOffset() < nextOffset) {
+                return;
+            }
+            try {
+                if (batch.baseOffset() > nextOffset) {
+                    skipTo(batch.baseOffset());
+                    close();
+                    file = disk.create(segmentFile(directory, batch.baseOffset()));
+                }
+                file.writeFully(batch.bytes(), file.size());
+                nextOffset = batch.nextOffset();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void skipTo(long offset) {
+            if (offset > nextOffset) {
+                gaps.add(new Gap(directory.getParent().getFileName() + "/" + directory.getFileName(), nextOffset, offset));
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (DiskFile finished = file) {
+                finished.force();
+            }
+        }
+    }
+}
