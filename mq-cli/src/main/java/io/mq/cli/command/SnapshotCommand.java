@@ -102,6 +102,7 @@ public record SnapshotCommand(CliInvocation call) {
             name = "restore",
             description = "Restore a snapshot into an empty data directory, without a running node.",
             footer = "The common options do not apply. 'mq snapshot restore --help' lists all options.")
+    @SuppressWarnings("DoNotCallSuggester") // Picocli calls it.
     void restore(
             @Option(names = "--snapshot", paramLabel = "ID", description = "The snapshot. Default: the newest.")
                     String id,

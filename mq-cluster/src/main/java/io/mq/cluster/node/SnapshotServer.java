@@ -16,7 +16,6 @@ import java.util.function.LongSupplier;
 /** Serves snapshots of a shard to other nodes, and deletes snapshots that are no longer being read. Thread-safe. */
 final class SnapshotServer implements Closeable {
 
-    private static final Logger LOG = System.getLogger(SnapshotServer.class.getName());
 
     /** A snapshot that is not read for this long is considered abandoned. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);

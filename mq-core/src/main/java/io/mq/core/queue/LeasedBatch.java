@@ -67,7 +67,7 @@ public final class LeasedBatch {
      * all messages are released. Messages that would have to wait for a download are released and omitted.
      */
     public CompletableFuture<List<LeasedMessage>> open() {
-        return context.read(this::read).thenCompose(Function.identity()).whenComplete((messages, failure) -> {
+        return CompletableFuture.completedFuture(null).thenComposeAsync(start -> read(), context.delivery()::execute).whenComplete((messages, failure) -> {
             if (failure != null) {
                 release();
             }

@@ -46,6 +46,8 @@ class AuditFileTest {
             for (int i = 0; i < 2_000; i++) {
                 audit.add(event("user", "topic 'number " + i + "'"));
             }
+            // Wait for the writer, because close() waits only briefly.
+            audit.last(1).join();
         }
         long bytes = 0;
         try (Stream<Path> files = Files.list(root)) {

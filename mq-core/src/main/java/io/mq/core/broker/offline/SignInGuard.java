@@ -45,7 +45,7 @@ public final class SignInGuard {
             if (blocks(disk, root, configuration)) {
                 throw new StartupException(
                         StartupFailure.BAD_CONFIGURATION,
-                        "%s was restored from a snapshot with users or access rules, but sign-in is not configured, so anyone could read the data; run 'mq secure --data-dir %s', or set %s (to off if the node should be open)"
+                        "%s was restored or recovered with users or access rules, but sign-in is not configured, so anyone could read the data; run 'mq secure --data-dir %s', or set %s (to off if the node should be open)"
                                 .formatted(root, root, AccessSettings.SIGN_IN.key()));
             }
         } catch (IOException e) {

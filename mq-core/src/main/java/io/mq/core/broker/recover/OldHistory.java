@@ -1,5 +1,7 @@
 package io.mq.core.broker.recover;
 
+import io.mq.core.backup.SnapshotSummary;
+import java.util.HashMap;
 import io.mq.core.broker.offline.StoredImages;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
@@ -41,9 +43,17 @@ record OldHistory(ObjectStore store, History history) {
             }
         });
         if (ids.size() > 1) {
-            throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the node's history id is lost, and the object store has several: %s; choose one with --history (a snapshot's id in 'mq snapshot list' begins with it), or ignore the store with --history none".formatted(String.join(", ", ids)));
+            throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the node's history id is lost, and the object store has several: %s; choose one with --history, or ignore the store with --history none".formatted(describe(ids, store)));
         }
         return ids.stream().findFirst().map(id -> new OldHistory(store, History.parse(id)));
+    }
+
+    private static String describe(Set<String> ids, ObjectStore store) throws IOException {
+        Map<String, String> newest = new HashMap<>();
+        for (SnapshotSummary each : new SnapshotRepository(store).list().snapshots()) {
+            newest.putIfAbsent(each.id().history().toString(), "last snapshot %s, topics: %d".formatted(each.time(), each.topics()));
+        }
+        return ids.stream().map(id -> "%s (%s)".formatted(id, newest.getOrDefault(id, "no snapshot"))).collect(Collectors.joining(", "));
     }
 
     /** Returns the shard's state in the newest snapshot that has a readable image of it. */

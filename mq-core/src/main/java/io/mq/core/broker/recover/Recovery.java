@@ -132,6 +132,6 @@ public final class Recovery {
     private void printStart(int shards) {
         boolean needsAddress = shards > 1 && context.configuration().get(ClusterSettings.ADDR).isEmpty();
         context.out().printf("%nRecovered. If retention would delete messages, the node holds it until 'mq cluster resume-retention'.%n");
-        context.out().printf("Start the node%s, without the other nodes in --cluster-seeds:%n  mq server%s%s%n", shards > 1 ? " as a cluster of one" : "", options.serverOptions, needsAddress ? " --cluster-addr 127.0.0.1:7800" : "");
+        context.out().printf("Start the node%s, without any former --cluster-seeds:%n  mq server%s%s%n", shards > 1 ? " as a cluster of one" : "", options.serverOptions, needsAddress ? " --cluster-addr 127.0.0.1:7800" : "");
     }
 }

@@ -1,5 +1,7 @@
 package io.mq.core.broker.recover;
 
+import java.util.Map;
+import java.util.TreeMap;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
 final class RecoveryReport {
 
     private final Set<String> found = new LinkedHashSet<>();
-    private final Set<String> kept = new TreeSet<>();
+    private final Map<PartitionId, String> kept = new TreeMap<>();
     private final Set<String> lost = new LinkedHashSet<>();
     private final Set<String> todo = new LinkedHashSet<>();
     private long messages;
@@ -77,7 +79,7 @@ final class RecoveryReport {
             }
         } else if (!result.kept().isEmpty()) {
             messages += count(result.kept());
-            kept.add(name + ": " + describe(result.kept()) + detail(result.fromJournal(), "copied from the journal") + detail(result.tiered().size(), "tiered segments"));
+            kept.put(log, name + ": " + describe(result.kept()) + detail(result.fromJournal(), "copied from the journal") + detail(result.tiered().size(), "tiered segments"));
         }
         if (isComplete && unrecorded > 0) {
             found("%s has %,d messages beyond the journal. They were never acknowledged, or the journal's last entries are lost.".formatted(name, unrecorded));
@@ -114,7 +116,7 @@ final class RecoveryReport {
         StateImage catalog = images.get(0);
         long groups = images.stream().flatMap(image -> image.rows(GroupOffsets.OFFSETS).keySet().stream()).map(GroupOffset.Key::group).distinct().count();
         long users = catalog.rows(AccessState.ENTRIES).keySet().stream().filter(key -> key.type() == AccessEntry.Type.USER).count();
-        List<String> withTotal = new ArrayList<>(kept);
+        List<String> withTotal = new ArrayList<>(kept.values());
         withTotal.add("In total: topics %,d, messages %,d, scheduled messages %,d, groups with offsets %,d, users %,d".formatted(catalog.rows(Catalog.TOPICS).size(), messages, scheduled, groups, users));
         return section("Found", found) + section("Kept", withTotal) + section("Lost", lost.isEmpty() ? List.of("Nothing.") : lost) + section("To do", todo);
     }

@@ -33,6 +33,7 @@ final class TierAudit {
     private final TierStore store;
     private final InstantSource clock;
     private final AtomicReference<FailedDownload> failedDownload = new AtomicReference<>();
+    private boolean isFailureReported;
     private Instant comparedAt = Instant.EPOCH;
     private String missingExample = "";
     private volatile Set<TieredSegment> missingObjects = Set.of();
@@ -97,13 +98,20 @@ final class TierAudit {
     void checkDownloads() throws IOException {
         FailedDownload failed = failedDownload.get();
         if (failed == null || !isRetained(failed.segment)) {
+            isFailureReported = false;
             return;
+        }
+        if (!isFailureReported) {
+            // Report before retrying, which takes a long time if the store hangs.
+            isFailureReported = true;
+            throw failed.cause;
         }
         if (failed.cause instanceof CorruptObjectException && !hasPassed(REPAIR_INTERVAL, failed.time)) {
             // Each attempt transfers the whole object.
             throw failed.cause;
         }
         download(failed.segment, (bytes, position) -> {});
+        isFailureReported = false;
     }
 
     private boolean hasPassed(Duration interval, Instant since) {
