@@ -60,7 +60,13 @@ public record TopicSettings(
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
     public TopicSettings withTtl(Duration time) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, Optional.of(time), keepUnsettled, localRetention);
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                Optional.of(time),
+                keepUnsettled,
+                localRetention);
     }
 
     /**

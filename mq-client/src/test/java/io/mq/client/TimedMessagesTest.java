@@ -89,8 +89,12 @@ class TimedMessagesTest extends WithRealBroker {
         TopicSettings tiered = TopicSettings.NONE.withLocalRetention(Duration.ZERO);
 
         assertThat(TopicSettings.of(tiered.toProto())).isEqualTo(tiered);
-        assertThatThrownBy(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered)::join).hasMessageContaining("mq.store.url");
-        assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered.withLocalRetentionRemoved()).join().settings().localRetention())
+        assertThatThrownBy(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered)::join)
+                .hasMessageContaining("mq.store.url");
+        assertThat(admin.alterTopic(TOPIC, OptionalInt.empty(), tiered.withLocalRetentionRemoved())
+                        .join()
+                        .settings()
+                        .localRetention())
                 .isEmpty();
     }
 }

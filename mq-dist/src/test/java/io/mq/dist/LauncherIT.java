@@ -1,6 +1,5 @@
 package io.mq.dist;
 
-import io.mq.core.error.Failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

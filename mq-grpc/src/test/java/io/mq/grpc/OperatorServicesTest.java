@@ -1,7 +1,5 @@
 package io.mq.grpc;
 
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -21,10 +19,12 @@ import io.mq.proto.DescribeClusterRequest;
 import io.mq.proto.DrainNodeRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PingResponse;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 class OperatorServicesTest {
 
@@ -77,7 +77,8 @@ class OperatorServicesTest {
             withStore.broker().snapshots().create(false);
             AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(withStore.channel());
 
-            await().untilAsserted(() -> assertThat(admin.describeCluster(DescribeClusterRequest.getDefaultInstance()).getHistoryId())
+            await().untilAsserted(() -> assertThat(admin.describeCluster(DescribeClusterRequest.getDefaultInstance())
+                            .getHistoryId())
                     .matches("[0-9a-f]{12}"));
         } finally {
             withStore.afterEach(null);

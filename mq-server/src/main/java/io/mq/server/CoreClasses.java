@@ -2,8 +2,6 @@ package io.mq.server;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -32,8 +32,8 @@ final class CoreClasses implements Closeable {
     private static final Pattern STORE_JARS = Pattern.compile("mq-ejb\\.jar|lib/derby\\w*\\.jar");
 
     /** Also matches the other libraries, except the core itself and those that only the APIs use. */
-    private static final Pattern OFFLINE_JARS =
-            Pattern.compile("mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto-|protobuf|guava|prometheus).+\\.jar");
+    private static final Pattern OFFLINE_JARS = Pattern.compile(
+            "mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto-|protobuf|guava|prometheus).+\\.jar");
 
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -59,7 +59,8 @@ final class CoreClasses implements Closeable {
 
     private static List<URL> extract(Pattern names) throws IOException {
         List<URL> jars = new ArrayList<>();
-        try (ZipInputStream ear = new ZipInputStream(new BufferedInputStream(RuntimeDirectory.resource("mq/mq.ear"), BUFFER_BYTES))) {
+        try (ZipInputStream ear =
+                new ZipInputStream(new BufferedInputStream(RuntimeDirectory.resource("mq/mq.ear"), BUFFER_BYTES))) {
             for (ZipEntry entry = ear.getNextEntry(); entry != null; entry = ear.getNextEntry()) {
                 if (names.matcher(entry.getName()).matches()) {
                     Path jar = Files.createTempFile("mq-library", ".jar");

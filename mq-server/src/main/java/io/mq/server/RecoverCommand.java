@@ -2,8 +2,8 @@ package io.mq.server;
 
 import java.io.IOException;
 import java.util.Map;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The {@code recover} command. */
 @Command(
@@ -26,11 +26,25 @@ final class RecoverCommand extends OfflineCommand {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isConfirmed;
 
-    @Option(names = "--history", paramLabel = "ID", description = "The node's history in the object store, if the node has lost that id. 'none' ignores the store.")
+    @Option(
+            names = "--history",
+            paramLabel = "ID",
+            description =
+                    "The node's history in the object store, if the node has lost that id. 'none' ignores the store.")
     private String history = "";
 
     @Override
     public Integer call() throws IOException {
-        return run("recover", Map.of("dry-run", Boolean.toString(isDryRun), "yes", Boolean.toString(isConfirmed), "history", history, "settings", serverOptions()));
+        return run(
+                "recover",
+                Map.of(
+                        "dry-run",
+                        Boolean.toString(isDryRun),
+                        "yes",
+                        Boolean.toString(isConfirmed),
+                        "history",
+                        history,
+                        "settings",
+                        serverOptions()));
     }
 }

@@ -1,12 +1,12 @@
 package io.mq.server;
 
-import java.util.regex.Pattern;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -18,7 +18,8 @@ import picocli.CommandLine.ParseResult;
 final class SettingOptions {
 
     /** The options that the help of an offline command lists. The command also accepts all others. */
-    private static final Pattern OFFLINE_OPTIONS = Pattern.compile("--(config|data-dir|store-(?!cache).*|encryption-.*key.*)");
+    private static final Pattern OFFLINE_OPTIONS =
+            Pattern.compile("--(config|data-dir|store-(?!cache).*|encryption-.*key.*)");
 
     private final Map<String, ArgGroupSpec.Builder> groups = new LinkedHashMap<>();
     private final Map<String, String> keys = new LinkedHashMap<>();
@@ -61,12 +62,13 @@ final class SettingOptions {
 
     private void addToOfflineCommands(CommandSpec command) {
         if (command.userObject() instanceof OfflineCommand) {
-            keys.keySet().forEach(name -> command.addOption(OptionSpec.builder(name)
-                    .type(String.class)
-                    .paramLabel(command.root().findOption(name).paramLabel())
-                    .description(command.root().findOption(name).description())
-                    .hidden(!OFFLINE_OPTIONS.matcher(name).matches())
-                    .build()));
+            keys.keySet()
+                    .forEach(name -> command.addOption(OptionSpec.builder(name)
+                            .type(String.class)
+                            .paramLabel(command.root().findOption(name).paramLabel())
+                            .description(command.root().findOption(name).description())
+                            .hidden(!OFFLINE_OPTIONS.matcher(name).matches())
+                            .build()));
         }
         command.subcommands().values().forEach(subcommand -> addToOfflineCommands(subcommand.getCommandSpec()));
     }

@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
         subcommands = {SnapshotCommand.Listing.class, SnapshotCommand.Verify.class, SnapshotCommand.Restore.class})
 final class SnapshotCommand {
 
-    private static final String SETTINGS = "%nSettings are read as for 'mq server': from options, the environment and the --config file.";
+    private static final String SETTINGS =
+            "%nSettings are read as for 'mq server': from options, the environment and the --config file.";
 
     @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
     @SuppressWarnings("UnusedVariable") // Picocli handles this option.
@@ -37,7 +38,10 @@ final class SnapshotCommand {
             name = "verify",
             customSynopsis = "mq snapshot verify --store-url URL [ID] [OPTIONS]",
             description = "Checks that all objects of a snapshot exist and have the right size.",
-            footer = {SETTINGS, "%nExit status: 0 intact, 6 objects missing or damaged, 2 bad option, 1 store not available."},
+            footer = {
+                SETTINGS,
+                "%nExit status: 0 intact, 6 objects missing or damaged, 2 bad option, 1 store not available."
+            },
             sortOptions = false)
     static final class Verify extends OfflineCommand {
 
@@ -59,7 +63,8 @@ final class SnapshotCommand {
     @Command(
             name = "restore",
             customSynopsis = "mq snapshot restore --store-url URL --data-dir DIR [OPTIONS]",
-            description = "Restores a snapshot into an empty data directory, as a new node. If it is interrupted, run it again.",
+            description =
+                    "Restores a snapshot into an empty data directory, as a new node. If it is interrupted, run it again.",
             footer = {
                 SETTINGS,
                 "%nExit status: 0 restored, 2 bad option or wrong master key, 3 a node is running, 4 directory not empty"
@@ -79,7 +84,8 @@ final class SnapshotCommand {
 
         @Option(
                 names = "--allow-loss",
-                description = "If objects are missing or damaged, restore the rest and list the lost offsets. Overrides --single-pass.")
+                description =
+                        "If objects are missing or damaged, restore the rest and list the lost offsets. Overrides --single-pass.")
         private boolean allowsLoss;
 
         @Override

@@ -14,8 +14,15 @@ class DisasterIT {
     @Test
     void restoreFromS3HasAllAcknowledgedWorkOfAnEncryptedTieredTopic(@TempDir Path directory) {
         int status = new CommandLine(new ChaosCommand())
-                .execute("--disaster", "--rounds=1", "--store=s3", "--tiered", "--encrypted", "--interruptions=kill-restore",
-                        "--seed=" + Long.getLong("mq.system.seed", 1), "--dir=" + directory);
+                .execute(
+                        "--disaster",
+                        "--rounds=1",
+                        "--store=s3",
+                        "--tiered",
+                        "--encrypted",
+                        "--interruptions=kill-restore",
+                        "--seed=" + Long.getLong("mq.system.seed", 1),
+                        "--dir=" + directory);
 
         assertThat(status).as("exit status; the test's output has the findings").isZero();
     }

@@ -128,15 +128,22 @@ class DiskFullIT {
             client.createTopic("other", 1);
             File reserve = disk.resolve("data/reserve").toFile();
             await().atMost(RecordingCall.SOON).until(() -> reserve.length() == 12 << 20);
-            await().atMost(RecordingCall.SOON).until(() -> publishUntilRefused(client) == 0 && reserve.getUsableSpace() < 70 << 20);
+            await().atMost(RecordingCall.SOON)
+                    .until(() -> publishUntilRefused(client) == 0 && reserve.getUsableSpace() < 70 << 20);
             // Also take the space that the node releases at first.
-            await().atMost(RecordingCall.SOON).ignoreExceptions().during(Duration.ofSeconds(1)).until(() -> fillUpTo(0) == 0);
+            await().atMost(RecordingCall.SOON)
+                    .ignoreExceptions()
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> fillUpTo(0) == 0);
 
-            client.calls().deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+            client.calls()
+                    .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
 
             await().atMost(RecordingCall.SOON)
                     .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(client.publish("other", PAYLOAD).getOffset()).isZero());
+                    .untilAsserted(
+                            () -> assertThat(client.publish("other", PAYLOAD).getOffset())
+                                    .isZero());
         }
     }
 

@@ -58,7 +58,9 @@ class SnapshotRequestsTest {
 
     private static HttpResponse<String> send(int status, String method, String url) throws Exception {
         HttpResponse<String> response = CLIENT.send(
-                HttpRequest.newBuilder(URI.create(url)).method(method, BodyPublishers.noBody()).build(),
+                HttpRequest.newBuilder(URI.create(url))
+                        .method(method, BodyPublishers.noBody())
+                        .build(),
                 BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         return response;
@@ -69,9 +71,13 @@ class SnapshotRequestsTest {
     }
 
     private static JsonObject runJob(String path, String expectedState) throws Exception {
-        String location = send(202, "POST", url(follower, path)).headers().firstValue("Location").orElseThrow();
+        String location = send(202, "POST", url(follower, path))
+                .headers()
+                .firstValue("Location")
+                .orElseThrow();
         assertThat(location).startsWith(url(follower, "snapshots/jobs/"));
-        JsonObject job = await().atMost(TIMEOUT).until(() -> get(location), polled -> polled.getString("state").matches("succeeded|failed"));
+        JsonObject job = await().atMost(TIMEOUT)
+                .until(() -> get(location), polled -> polled.getString("state").matches("succeeded|failed"));
         assertThat(job.getString("state")).as("%s", job).isEqualTo(expectedState);
         return job;
     }
@@ -81,12 +87,20 @@ class SnapshotRequestsTest {
         String first = runJob("snapshots", "succeeded").getString("snapshot");
         String second = runJob("snapshots?full=true", "succeeded").getString("snapshot");
 
-        assertThat(runJob("snapshots/verify?deep=true", "succeeded").getString("snapshot")).isEqualTo(second);
-        assertThat(runJob("snapshots/prune?keep=1", "succeeded").getJsonArray("pruned").getValuesAs(JsonString::getString))
+        assertThat(runJob("snapshots/verify?deep=true", "succeeded").getString("snapshot"))
+                .isEqualTo(second);
+        assertThat(runJob("snapshots/prune?keep=1", "succeeded")
+                        .getJsonArray("pruned")
+                        .getValuesAs(JsonString::getString))
                 .contains(first);
-        assertThat(runJob("snapshots/verify?snapshot=" + first, "failed").getString("reason")).isEqualTo("SNAPSHOT_NOT_FOUND");
-        assertThat(get(url(follower, "snapshots")).getJsonArray("snapshots")).singleElement().asString().contains(second);
-        assertThat(get(url(follower, "snapshots/status")).getString("lastSnapshot")).isEqualTo(second);
+        assertThat(runJob("snapshots/verify?snapshot=" + first, "failed").getString("reason"))
+                .isEqualTo("SNAPSHOT_NOT_FOUND");
+        assertThat(get(url(follower, "snapshots")).getJsonArray("snapshots"))
+                .singleElement()
+                .asString()
+                .contains(second);
+        assertThat(get(url(follower, "snapshots/status")).getString("lastSnapshot"))
+                .isEqualTo(second);
         assertThat(second)
                 .startsWith(get(url(leader, "node")).getString("historyId") + "-")
                 .startsWith(get(url(leader, "endpoints")).getString("historyId") + "-");
@@ -100,9 +114,12 @@ class SnapshotRequestsTest {
         try {
             runJob("snapshots", "failed");
 
-            assertThat(get(url(follower, "snapshots/status")).getString("problem")).contains("snapshot failed");
+            assertThat(get(url(follower, "snapshots/status")).getString("problem"))
+                    .contains("snapshot failed");
             assertThat(get(url(leader, "health")).getBoolean("ready")).isTrue();
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(get(url(leader, "overview")).toString()).contains("snapshot failed"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(get(url(leader, "overview")).toString()).contains("snapshot failed"));
         } finally {
             Files.delete(store);
             Files.move(aside, store);
@@ -114,11 +131,13 @@ class SnapshotRequestsTest {
     @ParameterizedTest
     @ValueSource(strings = {"?full=maybe", "/prune?keep=0", "/prune?kep=9", "/verify?snapshot=7"})
     void invalidRequestIsRejected(String suffix) throws Exception {
-        assertThat(send(400, "POST", url(follower, "snapshots" + suffix)).body()).contains("INVALID_FIELD");
+        assertThat(send(400, "POST", url(follower, "snapshots" + suffix)).body())
+                .contains("INVALID_FIELD");
     }
 
     @Test
     void unknownJobIsNotFound() throws Exception {
-        assertThat(send(404, "GET", url(follower, "snapshots/jobs/none")).body()).contains("leader change");
+        assertThat(send(404, "GET", url(follower, "snapshots/jobs/none")).body())
+                .contains("leader change");
     }
 }

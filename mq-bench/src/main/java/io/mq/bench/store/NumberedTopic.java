@@ -1,13 +1,20 @@
 package io.mq.bench.store;
 
 import io.mq.bench.server.Directories;
+import io.mq.bench.server.Endpoint;
 import io.mq.client.ConsumedBatch;
+import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
+import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
+import io.mq.client.Producer;
+import io.mq.client.Published;
+import io.mq.testkit.cluster.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -17,13 +24,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import io.mq.bench.server.Endpoint;
-import io.mq.client.Consumer;
-import io.mq.client.Message;
-import io.mq.client.Producer;
-import io.mq.client.Published;
-import io.mq.testkit.cluster.Node;
-import java.time.Duration;
 
 /** A topic with one partition of numbered messages, so that a replay can prove that it is complete. */
 final class NumberedTopic {
@@ -52,7 +52,10 @@ final class NumberedTopic {
 
     static NumberedTopic create(Node node, boolean isTiered) throws IOException, InterruptedException {
         String name = isTiered ? "tiered" : "local";
-        node.rest("POST", "topics", "{\"name\":\"%s\",\"config\":{%s}}".formatted(name, isTiered ? "\"localRetention\":\"1s\"" : ""));
+        node.rest(
+                "POST",
+                "topics",
+                "{\"name\":\"%s\",\"config\":{%s}}".formatted(name, isTiered ? "\"localRetention\":\"1s\"" : ""));
         return new NumberedTopic(node, name);
     }
 
@@ -63,12 +66,14 @@ final class NumberedTopic {
     /** Appends incompressible messages. Returns how often it had to wait because the disk was full. */
     int publish(int messages) throws IOException, InterruptedException {
         int waits = 0;
-        try (MqClient client = Endpoint.open(node.grpcAddress()).client(); Producer producer = client.producer(name)) {
+        try (MqClient client = Endpoint.open(node.grpcAddress()).client();
+                Producer producer = client.producer(name)) {
             int end = stored + messages;
             while (stored < end) {
                 int next = Math.min(end, stored + IN_FLIGHT_MAX);
                 long start = System.nanoTime();
-                List<Integer> refused = send(producer, IntStream.range(stored, next).boxed().toList());
+                List<Integer> refused =
+                        send(producer, IntStream.range(stored, next).boxed().toList());
                 for (; !refused.isEmpty(); waits++) {
                     pause(start, STALL_TIMEOUT, "the disk is still full");
                     refused = send(producer, refused);
@@ -92,7 +97,8 @@ final class NumberedTopic {
             try {
                 result.join();
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof MqException failure && failure.reason().equals("DISK_FULL"))) {
+                if (!(e.getCause() instanceof MqException failure
+                        && failure.reason().equals("DISK_FULL"))) {
                     throw e;
                 }
                 refused.add(number);
@@ -122,7 +128,8 @@ final class NumberedTopic {
                     }
                 }
                 if (seen.nextClearBit(0) < stored) {
-                    throw new IOException("message %d of %d is missing or repeated".formatted(seen.nextClearBit(0), stored));
+                    throw new IOException(
+                            "message %d of %d is missing or repeated".formatted(seen.nextClearBit(0), stored));
                 }
                 return new Replay(firstSeconds * 1000, stored / SampledCommand.secondsSince(start) / MESSAGES_PER_MIB);
             }
@@ -146,7 +153,8 @@ final class NumberedTopic {
         }
     }
 
-    private static void pause(long startNanos, Duration timeout, String problem) throws IOException, InterruptedException {
+    private static void pause(long startNanos, Duration timeout, String problem)
+            throws IOException, InterruptedException {
         if (System.nanoTime() - startNanos > timeout.toNanos()) {
             throw new IOException("%s after %d minutes".formatted(problem, timeout.toMinutes()));
         }

@@ -1,19 +1,22 @@
 package io.mq.bench.store;
 
 import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.Retry;
 import io.mq.testkit.cluster.StuckException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import io.mq.testkit.cluster.Cluster;
-import io.mq.testkit.cluster.Node;
-import io.mq.testkit.cluster.Retry;
-import picocli.CommandLine.Command;
 
 /** Measures how long a node with an empty disk takes to become a replica again. */
-@Command(name = "replace-node", description = "Measure the time to replace one of three nodes after it has lost its disk.", sortOptions = false)
+@Command(
+        name = "replace-node",
+        description = "Measure the time to replace one of three nodes after it has lost its disk.",
+        sortOptions = false)
 public final class ReplaceNodeCommand extends SampledCommand {
 
     @Mixin
@@ -44,7 +47,8 @@ public final class ReplaceNodeCommand extends SampledCommand {
         topic.replay();
     }
 
-    private static double secondsToStart(Cluster cluster, Node node) throws IOException, InterruptedException, StuckException {
+    private static double secondsToStart(Cluster cluster, Node node)
+            throws IOException, InterruptedException, StuckException {
         long start = System.nanoTime();
         cluster.start(node);
         cluster.awaitReady(StoreMixin.TIMEOUT);

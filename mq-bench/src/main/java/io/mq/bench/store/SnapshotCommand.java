@@ -3,26 +3,33 @@ package io.mq.bench.store;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.Directories;
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.cluster.SnapshotClient;
+import io.mq.testkit.cluster.SnapshotClient.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import io.mq.testkit.cluster.Programs;
-import io.mq.testkit.cluster.SnapshotClient;
-import io.mq.testkit.cluster.Cluster;
-import io.mq.testkit.cluster.SnapshotClient.Snapshot;
-import io.mq.testkit.cluster.Node;
-import picocli.CommandLine.Command;
 
 /** Measures the speed of snapshots and restores, and the size of an incremental snapshot. */
-@Command(name = "snapshot", description = "Compare a snapshot and a restore with cp, and measure a second snapshot after 1 %% new data.", sortOptions = false)
+@Command(
+        name = "snapshot",
+        description = "Compare a snapshot and a restore with cp, and measure a second snapshot after 1 %% new data.",
+        sortOptions = false)
 public final class SnapshotCommand extends SampledCommand {
 
     @Mixin
     private StoreMixin store;
 
-    @Option(names = "--rounds", converter = WholeNumber.FromOne.class, defaultValue = "3", description = "Number of rounds. The median is reported. Default: 3.")
+    @Option(
+            names = "--rounds",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "3",
+            description = "Number of rounds. The median is reported. Default: 3.")
     private int rounds;
 
     @Override
@@ -56,7 +63,8 @@ public final class SnapshotCommand extends SampledCommand {
         topic.replay();
     }
 
-    private static double secondsToRestore(Node node, Snapshot snapshot, String... options) throws IOException, InterruptedException {
+    private static double secondsToRestore(Node node, Snapshot snapshot, String... options)
+            throws IOException, InterruptedException {
         node.loseData();
         sync(node.dataDirectory());
         long start = System.nanoTime();

@@ -3,28 +3,42 @@ package io.mq.bench.store;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.ServerMemory;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import picocli.CommandLine.Option;
-import io.mq.testkit.process.Login;
-import io.mq.testkit.process.ServerOptions;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures what this version adds to the start of a node that has no object store. */
-@Command(name = "start", description = "Compare the startup time and memory of a node with default settings with another version.", sortOptions = false)
+@Command(
+        name = "start",
+        description = "Compare the startup time and memory of a node with default settings with another version.",
+        sortOptions = false)
 public final class StartCommand extends SampledCommand {
 
-    @Option(names = "--baseline-jar", required = true, paramLabel = "JAR", description = "The server jar of the other version.")
+    @Option(
+            names = "--baseline-jar",
+            required = true,
+            paramLabel = "JAR",
+            description = "The server jar of the other version.")
     private Path baselineJar;
 
-    @Option(names = "--rounds", converter = WholeNumber.FromOne.class, defaultValue = "3", description = "Number of rounds. The median is reported. Default: 3.")
+    @Option(
+            names = "--rounds",
+            converter = WholeNumber.FromOne.class,
+            defaultValue = "3",
+            description = "Number of rounds. The median is reported. Default: 3.")
     private int rounds;
 
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
         for (int round = 0; round < rounds; round++) {
-            start("baseline", ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar), cleanup);
+            start(
+                    "baseline",
+                    ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar),
+                    cleanup);
             start("current", ServerOptions.in(directory.resolve("current-" + round)), cleanup);
         }
     }

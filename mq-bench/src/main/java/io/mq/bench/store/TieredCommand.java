@@ -3,16 +3,19 @@ package io.mq.bench.store;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.Directories;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.SmallDisk;
 import java.nio.file.Path;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import io.mq.testkit.cluster.SmallDisk;
-import io.mq.testkit.cluster.Node;
-import picocli.CommandLine.Command;
 
 /** Measures reads from the object store, optionally on a node whose disk is smaller than the topic. */
-@Command(name = "tiered", description = "Fill a tiered topic and replay it: cold read rate and time to the first message.", sortOptions = false)
+@Command(
+        name = "tiered",
+        description = "Fill a tiered topic and replay it: cold read rate and time to the first message.",
+        sortOptions = false)
 public final class TieredCommand extends SampledCommand {
 
     /** By default, the free space reserve, the journal and the cache together would need more than 1 GiB. */
@@ -27,15 +30,21 @@ public final class TieredCommand extends SampledCommand {
     @Mixin
     private StoreMixin store;
 
-    @Option(names = "--disk-mib", converter = WholeNumber.FromOne.class, description = "Give the node its own file system of this size. Needs root, mkfs.ext4 and loop devices.")
+    @Option(
+            names = "--disk-mib",
+            converter = WholeNumber.FromOne.class,
+            description = "Give the node its own file system of this size. Needs root, mkfs.ext4 and loop devices.")
     private Integer diskMib;
 
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
         if (diskMib != null) {
-            cleanup.register(() -> SmallDisk.mount(directory.resolve("disk.image"), directory.resolve("n1/data"), (long) diskMib << 20));
+            cleanup.register(() -> SmallDisk.mount(
+                    directory.resolve("disk.image"), directory.resolve("n1/data"), (long) diskMib << 20));
         }
-        Node node = store.launch(directory, cleanup, 1, diskMib == null ? Map.of() : SMALL_DISK_SETTINGS).nodes().get(0);
+        Node node = store.launch(directory, cleanup, 1, diskMib == null ? Map.of() : SMALL_DISK_SETTINGS)
+                .nodes()
+                .get(0);
         NumberedTopic local = NumberedTopic.create(node, false);
         local.publish(Math.min(store.messages(), LOCAL_MESSAGES_MAX));
         // The first replay is a warm-up.

@@ -47,10 +47,13 @@ public record ClusterCommand(CliInvocation call) {
 
     @Command(
             name = "resume-retention",
-            description = "End the retention hold that follows a restore or recovery. Expired messages are then deleted.")
+            description =
+                    "End the retention hold that follows a restore or recovery. Expired messages are then deleted.")
     void resumeRetention() {
         call.confirm("Let retention delete the expired messages of restored topics");
-        call.done(call.rest().send("POST", Route.of("cluster", "resume-retention"), null), "Retention applies to all topics.");
+        call.done(
+                call.rest().send("POST", Route.of("cluster", "resume-retention"), null),
+                "Retention applies to all topics.");
     }
 
     @Command(

@@ -29,7 +29,8 @@ public record SnapshotCommand(CliInvocation call) {
                 call,
                 SNAPSHOTS.with("full", isFull),
                 "uploaded",
-                job -> "Created snapshot %s (%s uploaded).".formatted(job.text("snapshot"), Units.size(job.number("doneBytes"))));
+                job -> "Created snapshot %s (%s uploaded)."
+                        .formatted(job.text("snapshot"), Units.size(job.number("doneBytes"))));
     }
 
     @Command(name = "list", description = "List the snapshots in the store, newest first.")
@@ -52,8 +53,24 @@ public record SnapshotCommand(CliInvocation call) {
     void status() {
         Json status = call.rest().get(SNAPSHOTS.below("status"));
         call.show(status, report -> {
-            report.fields(status, "storeUrl", "historyId", "interval", "keep", "lastSnapshot", "lastSnapshotTime", "problem")
-                    .table(status.objects("jobs"), "id", "kind", "state", "snapshot", "doneBytes", "totalBytes", "error");
+            report.fields(
+                            status,
+                            "storeUrl",
+                            "historyId",
+                            "interval",
+                            "keep",
+                            "lastSnapshot",
+                            "lastSnapshotTime",
+                            "problem")
+                    .table(
+                            status.objects("jobs"),
+                            "id",
+                            "kind",
+                            "state",
+                            "snapshot",
+                            "doneBytes",
+                            "totalBytes",
+                            "error");
             if (!status.has("storeUrl")) {
                 call.shell().printStatus("Snapshots need an object store; start every node with --store-url.");
             }
@@ -82,12 +99,15 @@ public record SnapshotCommand(CliInvocation call) {
                 job -> "Snapshot %s %s.".formatted(job.text("snapshot"), verdict));
     }
 
-    @Command(name = "prune", description = "Delete this cluster's older snapshots, and the objects that only they need.")
+    @Command(
+            name = "prune",
+            description = "Delete this cluster's older snapshots, and the objects that only they need.")
     void prune(
             @Option(names = "--keep", paramLabel = "N", description = "Keep the newest N. Default: mq.snapshot.keep.")
                     Integer keep,
             @Mixin SnapshotJobOptions jobs) {
-        OptionValues.require(keep == null || keep > 0, "--keep must be at least 1; the newest snapshot is never pruned");
+        OptionValues.require(
+                keep == null || keep > 0, "--keep must be at least 1; the newest snapshot is never pruned");
         long kept = keep == null ? call.rest().get(SNAPSHOTS.below("status")).number("keep") : keep.longValue();
         call.confirm("Delete all but the newest " + Units.count(kept, "snapshot"));
         jobs.run(
@@ -95,7 +115,9 @@ public record SnapshotCommand(CliInvocation call) {
                 SNAPSHOTS.below("prune").with("keep", kept),
                 "deleted",
                 job -> "Pruned %s (%s deleted)."
-                        .formatted(Units.count(job.texts("pruned").size(), "snapshot"), Units.size(job.number("doneBytes"))));
+                        .formatted(
+                                Units.count(job.texts("pruned").size(), "snapshot"),
+                                Units.size(job.number("doneBytes"))));
     }
 
     @Command(
@@ -123,6 +145,7 @@ public record SnapshotCommand(CliInvocation call) {
      */
     private static ExitException offline(String verb) {
         return ExitException.usageError(
-                "'snapshot %1$s' must be the first arguments, as in 'mq snapshot %1$s --store-url URL'".formatted(verb));
+                "'snapshot %1$s' must be the first arguments, as in 'mq snapshot %1$s --store-url URL'"
+                        .formatted(verb));
     }
 }

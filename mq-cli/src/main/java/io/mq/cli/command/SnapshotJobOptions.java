@@ -29,14 +29,17 @@ final class SnapshotJobOptions {
     void run(CliInvocation call, Route start, String verb, Function<Json, String> success) {
         Json started = call.rest().send("POST", start, null);
         if (returnsAtOnce) {
-            call.done(started, "Started job %s; 'mq snapshot status' shows its progress.".formatted(started.text("id")));
+            call.done(
+                    started, "Started job %s; 'mq snapshot status' shows its progress.".formatted(started.text("id")));
             return;
         }
         Json job = awaitEnd(call, started, verb);
         call.show(job, report -> job.texts("problems").forEach(call.shell()::printStatus));
         if (!job.text("state").equals("succeeded")) {
             String error = job.text("error");
-            throw "CORRUPT_DATA".equals(job.text("reason")) ? ExitException.damaged(error) : ExitException.failed(error);
+            throw "CORRUPT_DATA".equals(job.text("reason"))
+                    ? ExitException.damaged(error)
+                    : ExitException.failed(error);
         }
         if (!call.isJson()) {
             call.shell().printStatus(success.apply(job));

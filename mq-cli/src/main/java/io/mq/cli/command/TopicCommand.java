@@ -38,7 +38,8 @@ public record TopicCommand(CliInvocation call) {
         @Option(
                 names = "--local-retention",
                 paramLabel = "DURATION",
-                description = "Upload full segments to the object store, and keep them on the nodes for this long, such as 1h or 0s. off stops uploading.")
+                description =
+                        "Upload full segments to the object store, and keep them on the nodes for this long, such as 1h or 0s. off stops uploading.")
         private String localRetention;
 
         @Option(

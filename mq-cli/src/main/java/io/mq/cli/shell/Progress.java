@@ -41,8 +41,8 @@ public final class Progress implements AutoCloseable {
         }
         drawnNanos = System.nanoTime();
         isDrawn = true;
-        terminal.print(CLEAR_LINE + (total > 0 ? bar(Math.min(1, (double) done / total)) : "")
-                + amount.get() + " " + verb);
+        terminal.print(
+                CLEAR_LINE + (total > 0 ? bar(Math.min(1, (double) done / total)) : "") + amount.get() + " " + verb);
     }
 
     private static String bar(double share) {

@@ -41,16 +41,22 @@ sealed interface BootstrapDecision {
             if (!node.cluster().equals(first.cluster())) {
                 return new Wait(
                         "node %s belongs to cluster %s, but node %s to cluster %s; stop the nodes of the cluster that this node must not join, such as those from before a restore or recovery"
-                                .formatted(first.nodeId(), first.cluster().orElseThrow(), node.nodeId(), node.cluster().orElseThrow()));
+                                .formatted(
+                                        first.nodeId(),
+                                        first.cluster().orElseThrow(),
+                                        node.nodeId(),
+                                        node.cluster().orElseThrow()));
             }
         }
         // Once a cluster exists, another joining node with a wrong count must not hold this node up.
         Optional<NodeInfo> other = (members.isEmpty() ? present : members)
                 .stream().filter(node -> node.shards() != self.shards()).findFirst();
-        if (other.isPresent() && config.shards().isEmpty() && !self.hasData() && ShardCount.of(present) != self.shards()) {
-            return new Wait(
-                    "this node started before it could learn that the shard count is %d; restart this node"
-                            .formatted(ShardCount.of(present)));
+        if (other.isPresent()
+                && config.shards().isEmpty()
+                && !self.hasData()
+                && ShardCount.of(present) != self.shards()) {
+            return new Wait("this node started before it could learn that the shard count is %d; restart this node"
+                    .formatted(ShardCount.of(present)));
         }
         if (other.isPresent()) {
             return new Wait(

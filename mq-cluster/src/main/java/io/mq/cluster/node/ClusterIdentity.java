@@ -1,8 +1,8 @@
 package io.mq.cluster.node;
 
-import io.mq.core.file.CorruptFileException;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.storage.DataDirectory;
@@ -65,7 +65,11 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
                     "mq.cluster.shards=%d, but the cluster of the data directory %s has %d, and the number of shards is fixed when a cluster is formed; start the node with mq.cluster.shards=%d"
-                            .formatted(config.shards().getAsInt(), directory.root(), stored.get().shards, stored.get().shards));
+                            .formatted(
+                                    config.shards().getAsInt(),
+                                    directory.root(),
+                                    stored.get().shards,
+                                    stored.get().shards));
         }
         if (stored.isPresent() && !nodeId.isEmpty() && !nodeId.equals(stored.get().nodeId)) {
             throw new StartupException(

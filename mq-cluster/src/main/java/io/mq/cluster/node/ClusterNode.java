@@ -140,7 +140,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
             }
             count = OptionalInt.of(ShardCount.learn(peers, config));
         }
-        leaderships = Stream.generate(KnownLeadership::new).limit(count.getAsInt()).toList();
+        leaderships =
+                Stream.generate(KnownLeadership::new).limit(count.getAsInt()).toList();
     }
 
     private NodeInfo info(String nodeId, String peerId, boolean hasData, int shards) {
@@ -280,10 +281,10 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private StartupException cannotListen(IOException e) {
         return new StartupException(
-                    StartupFailure.ADDRESS_UNAVAILABLE,
-                    "this node cannot listen for cluster traffic at mq.cluster.addr=%s: %s; set an address of this machine where both the port and the next port are free"
-                            .formatted(config.address(), e.getMessage()),
-                    e);
+                StartupFailure.ADDRESS_UNAVAILABLE,
+                "this node cannot listen for cluster traffic at mq.cluster.addr=%s: %s; set an address of this machine where both the port and the next port are free"
+                        .formatted(config.address(), e.getMessage()),
+                e);
     }
 
     // --- the maintenance thread ---

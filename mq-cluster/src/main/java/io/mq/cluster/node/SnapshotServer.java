@@ -4,8 +4,6 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -15,7 +13,6 @@ import java.util.function.LongSupplier;
 
 /** Serves snapshots of a shard to other nodes, and deletes snapshots that are no longer being read. Thread-safe. */
 final class SnapshotServer implements Closeable {
-
 
     /** A snapshot that is not read for this long is considered abandoned. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);

@@ -36,7 +36,8 @@ public final class RaftLogSalvage {
 
     private boolean isObsolete;
 
-    private RaftLogSalvage(PayloadLog payloads, LargeEntries large, LogPosition checkpoint, JournalSalvage.Visitor visitor) {
+    private RaftLogSalvage(
+            PayloadLog payloads, LargeEntries large, LogPosition checkpoint, JournalSalvage.Visitor visitor) {
         this.payloads = payloads;
         this.large = large;
         this.checkpoint = checkpoint;
@@ -44,20 +45,31 @@ public final class RaftLogSalvage {
     }
 
     /** Implements {@link io.mq.core.broker.recover.Readers.RaftLogs#read}. */
-    public static Optional<String> read(ShardDirectory shard, Optional<UUID> cluster, LogPosition checkpoint, JournalSalvage.Visitor visitor) throws IOException {
+    public static Optional<String> read(
+            ShardDirectory shard, Optional<UUID> cluster, LogPosition checkpoint, JournalSalvage.Visitor visitor)
+            throws IOException {
         Disk disk = shard.disk();
         Path raft = DataDirectory.raft(shard.root());
         String name = Integer.toString(shard.shard());
         List<Path> groups = disk.list(raft.resolve("shards"));
-        boolean isOnlyLog = groups.size() == 1 && DataDirectory.shards(disk, shard.root()).size() == 1 && shard.shard() == 0;
+        boolean isOnlyLog =
+                groups.size() == 1 && DataDirectory.shards(disk, shard.root()).size() == 1 && shard.shard() == 0;
         if (!isOnlyLog && cluster.isEmpty()) {
-            return Optional.of("the Raft log cannot be found without the cluster id; if you know the id, write cluster=ID into cluster.properties");
+            return Optional.of(
+                    "the Raft log cannot be found without the cluster id; if you know the id, write cluster=ID into cluster.properties");
         }
-        Path group = isOnlyLog ? groups.get(0) : raft.resolve("shards").resolve(RatisNode.group(cluster.get(), name).getUuid().toString());
+        Path group = isOnlyLog
+                ? groups.get(0)
+                : raft.resolve("shards")
+                        .resolve(RatisNode.group(cluster.get(), name).getUuid().toString());
         if (!disk.exists(group.resolve("current"))) {
             return Optional.of("the Raft log is missing");
         }
-        RaftLogSalvage log = new RaftLogSalvage(PayloadLog.open(disk, raft.resolve("payloads").resolve(name), 0, Runnable::run), new LargeEntries(disk, raft.resolve("large").resolve(name)), checkpoint, visitor);
+        RaftLogSalvage log = new RaftLogSalvage(
+                PayloadLog.open(disk, raft.resolve("payloads").resolve(name), 0, Runnable::run),
+                new LargeEntries(disk, raft.resolve("large").resolve(name)),
+                checkpoint,
+                visitor);
         List<LogFiles.Segment> segments = new LogFiles(disk).segments(group.resolve("current"));
         for (LogFiles.Segment segment : segments) {
             try (DiskFile file = disk.open(segment.file())) {
@@ -82,7 +94,9 @@ public final class RaftLogSalvage {
             } else {
                 long end = frames.endOf(position);
                 boolean canContinue = end <= frames.lastNonZeroPosition() && frames.indexAt((int) end) == nextIndex + 1;
-                damaged(canContinue ? nextIndex : segment.last(), "%s@%d: entry %d is damaged".formatted(segment.file(), position, nextIndex));
+                damaged(
+                        canContinue ? nextIndex : segment.last(),
+                        "%s@%d: entry %d is damaged".formatted(segment.file(), position, nextIndex));
                 if (!canContinue) {
                     return;
                 }
@@ -104,7 +118,9 @@ public final class RaftLogSalvage {
         if (isObsolete) {
             return;
         }
-        Optional<List<Command<?>>> commands = entry.hasStateMachineLogEntry() ? content(entry).map(ByteString::toByteArray).flatMap(JournalSalvage::decode) : Optional.of(List.of());
+        Optional<List<Command<?>>> commands = entry.hasStateMachineLogEntry()
+                ? content(entry).map(ByteString::toByteArray).flatMap(JournalSalvage::decode)
+                : Optional.of(List.of());
         if (commands.isPresent()) {
             visitor.visit(index, commands.get());
         } else {
@@ -114,7 +130,9 @@ public final class RaftLogSalvage {
 
     private Optional<ByteString> content(LogEntryProto entry) throws IOException {
         try {
-            return Payloads.isSeparate(entry) ? payloads.read(TermIndex.valueOf(entry)) : Optional.of(large.content(entry));
+            return Payloads.isSeparate(entry)
+                    ? payloads.read(TermIndex.valueOf(entry))
+                    : Optional.of(large.content(entry));
         } catch (DamagedLogException | NoSuchFileException e) {
             return Optional.empty();
         }

@@ -120,7 +120,8 @@ class BootstrapDecisionTest {
 
     @Test
     void waitsWhileTwoClustersAreReachable() {
-        List<NodeInfo> present = List.of(A, B.withCluster(CLUSTER), NodeInfos.withShards("c", 1).withCluster(new UUID(7, 7)));
+        List<NodeInfo> present =
+                List.of(A, B.withCluster(CLUSTER), NodeInfos.withShards("c", 1).withCluster(new UUID(7, 7)));
         assertWaits(BootstrapDecision.of(A, present, 0, listed()), "but node c to cluster " + new UUID(7, 7));
     }
 

@@ -29,7 +29,17 @@ final class ManifestCodec {
     static byte[] encode(Manifest manifest) {
         StringBuilder text = new StringBuilder();
         SnapshotSummary summary = manifest.summary();
-        line(text, "mq-snapshot", FORMAT, summary.id(), summary.time(), summary.version().replace(' ', '_'), summary.shards(), summary.topics(), summary.bytes(), summary.addedBytes());
+        line(
+                text,
+                "mq-snapshot",
+                FORMAT,
+                summary.id(),
+                summary.time(),
+                summary.version().replace(' ', '_'),
+                summary.shards(),
+                summary.topics(),
+                summary.bytes(),
+                summary.addedBytes());
         for (Manifest.ShardFiles shard : manifest.shards()) {
             objectLine(text, "shard", shard.image());
             for (Manifest.Segment segment : shard.segments()) {
@@ -66,7 +76,8 @@ final class ManifestCodec {
         try {
             if (Integer.parseInt(fields[1]) > FORMAT) {
                 throw new IllegalArgumentException(
-                        "it has format %s, but this version of mq reads up to format %d; use a newer version".formatted(fields[1], FORMAT));
+                        "it has format %s, but this version of mq reads up to format %d; use a newer version"
+                                .formatted(fields[1], FORMAT));
             }
             return new SnapshotSummary(
                     SnapshotId.parse(fields[2]).orElseThrow(),
@@ -76,7 +87,10 @@ final class ManifestCodec {
                     Integer.parseInt(fields[6]),
                     Long.parseLong(fields[7]),
                     Long.parseLong(fields[8]));
-        } catch (NumberFormatException | IndexOutOfBoundsException | NoSuchElementException | DateTimeParseException e) {
+        } catch (NumberFormatException
+                | IndexOutOfBoundsException
+                | NoSuchElementException
+                | DateTimeParseException e) {
             throw new IllegalArgumentException("its first line is invalid", e);
         }
     }

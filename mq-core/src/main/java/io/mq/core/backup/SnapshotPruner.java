@@ -1,18 +1,18 @@
 package io.mq.core.backup;
 
-import io.mq.core.objectstore.StoredObject;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.stream.Collectors;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Deletes old snapshots, and then the objects that nothing needs.
@@ -38,10 +38,19 @@ public final class SnapshotPruner {
      * @param deadTiered the names of tiered segments that the cluster had stopped using before the epoch began
      * @param damaged the objects in which a verification has found damage
      */
-    public static List<SnapshotId> prune(ObjectStore store, StoreEpoch epoch, int keep, Set<String> deadTiered, Set<StoredObject> damaged, Progress progress) throws IOException {
+    public static List<SnapshotId> prune(
+            ObjectStore store,
+            StoreEpoch epoch,
+            int keep,
+            Set<String> deadTiered,
+            Set<StoredObject> damaged,
+            Progress progress)
+            throws IOException {
         SnapshotRepository repository = new SnapshotRepository(store);
-        List<SnapshotId> kept = new ArrayList<>(epoch.snapshots().stream().limit(keep).toList());
-        List<SnapshotId> expired = new ArrayList<>(epoch.snapshots().stream().skip(keep).toList());
+        List<SnapshotId> kept =
+                new ArrayList<>(epoch.snapshots().stream().limit(keep).toList());
+        List<SnapshotId> expired =
+                new ArrayList<>(epoch.snapshots().stream().skip(keep).toList());
         Map<String, Long> unused = epoch.history().list(store, "");
         if (!expired.isEmpty()) {
             Set<StoredObject> lost = lostTiered(store, repository.read(kept.get(0)), unused, damaged);
@@ -53,9 +62,10 @@ public final class SnapshotPruner {
         }
         // Without the last manifest, it is unknown which objects a later snapshot reuses.
         long lastNumber = epoch.last().map(SnapshotId::number).orElse(0L);
-        unused.keySet().removeIf(name -> !deadTiered.contains(name)
-                && !hasNumberUpTo(UPLOADED, name, lastNumber)
-                && !hasNumberUpTo(STAGED, name, epoch.epoch()));
+        unused.keySet()
+                .removeIf(name -> !deadTiered.contains(name)
+                        && !hasNumberUpTo(UPLOADED, name, lastNumber)
+                        && !hasNumberUpTo(STAGED, name, epoch.epoch()));
 
         // Delete the manifests first, so that every listed snapshot is complete, even after a crash.
         Transfers.forEach(expired, repository::delete);
@@ -68,8 +78,10 @@ public final class SnapshotPruner {
     }
 
     /** Returns the snapshot's unusable tiered segments. Throws on any other damage, which a new snapshot would repair. */
-    private static Set<StoredObject> lostTiered(ObjectStore store, Manifest newest, Map<String, Long> sizes, Set<StoredObject> damaged) {
-        Set<StoredObject> lost = new HashSet<>(SnapshotVerifier.verifySizes(store, newest, sizes).keySet());
+    private static Set<StoredObject> lostTiered(
+            ObjectStore store, Manifest newest, Map<String, Long> sizes, Set<StoredObject> damaged) {
+        Set<StoredObject> lost =
+                new HashSet<>(SnapshotVerifier.verifySizes(store, newest, sizes).keySet());
         newest.objects().filter(damaged::contains).forEach(lost::add);
         if (newest.tiered().filter(lost::contains).count() < lost.size()) {
             throw BrokerException.of(
@@ -81,11 +93,17 @@ public final class SnapshotPruner {
     }
 
     /** Returns, for each lost tiered segment, the newest snapshot that saved the segment before it was tiered. */
-    private static List<SnapshotId> withLastCopies(SnapshotRepository repository, List<SnapshotId> newestFirst, Set<StoredObject> lost) throws IOException {
+    private static List<SnapshotId> withLastCopies(
+            SnapshotRepository repository, List<SnapshotId> newestFirst, Set<StoredObject> lost) throws IOException {
         Set<String> wanted = lost.stream().map(SnapshotPruner::place).collect(Collectors.toCollection(HashSet::new));
         List<SnapshotId> found = new ArrayList<>();
         for (SnapshotId id : newestFirst) {
-            if (!wanted.isEmpty() && wanted.removeAll(repository.read(id).segments().map(segment -> place(segment.parts().get(0))).collect(Collectors.toSet()))) {
+            if (!wanted.isEmpty()
+                    && wanted.removeAll(repository
+                            .read(id)
+                            .segments()
+                            .map(segment -> place(segment.parts().get(0)))
+                            .collect(Collectors.toSet()))) {
                 found.add(id);
             }
         }

@@ -1,7 +1,5 @@
 package io.mq.core.backup;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
@@ -15,6 +13,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 /**
@@ -73,7 +73,10 @@ public final class SnapshotRepository {
 
     private List<SnapshotId> ids() throws IOException {
         List<SnapshotId> ids = new ArrayList<>();
-        store.list(MANIFESTS, (key, bytes) -> SnapshotId.parse(key.substring(MANIFESTS.length())).ifPresent(ids::add));
+        store.list(
+                MANIFESTS,
+                (key, bytes) ->
+                        SnapshotId.parse(key.substring(MANIFESTS.length())).ifPresent(ids::add));
         ids.sort(Comparator.comparingLong(SnapshotId::number).reversed());
         return ids;
     }

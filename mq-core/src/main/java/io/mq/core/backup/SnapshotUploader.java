@@ -1,7 +1,5 @@
 package io.mq.core.backup;
 
-import java.util.Set;
-import java.io.FilterInputStream;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.SnapshotPiece;
 import io.mq.core.file.CorruptFileException;
@@ -13,6 +11,7 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.SegmentRange;
 import io.mq.core.storage.ShardDirectory;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
@@ -54,7 +54,9 @@ public final class SnapshotUploader {
      * @param isFull whether to upload everything, which replaces objects that were damaged in the store
      * @param damaged the objects that must not be reused, although the store may list them
      */
-    public SnapshotUploader(ObjectStore store, StoreEpoch epoch, boolean isFull, Set<StoredObject> damaged, Progress progress) throws IOException {
+    public SnapshotUploader(
+            ObjectStore store, StoreEpoch epoch, boolean isFull, Set<StoredObject> damaged, Progress progress)
+            throws IOException {
         this.store = store;
         this.id = epoch.next();
         this.progress = progress;
@@ -67,8 +69,11 @@ public final class SnapshotUploader {
 
     private void loadPrevious(SnapshotId last) throws IOException {
         try {
-            new SnapshotRepository(store).read(last).segments()
-                    .filter(segment -> !segment.isDamaged() && segment.parts().stream().allMatch(this::exists))
+            new SnapshotRepository(store)
+                    .read(last)
+                    .segments()
+                    .filter(segment ->
+                            !segment.isDamaged() && segment.parts().stream().allMatch(this::exists))
                     .forEach(segment -> previous.put(segment.path(), segment));
         } catch (CorruptObjectException e) {
             progress.problem(e.getMessage() + "; everything was uploaded again");
@@ -83,20 +88,29 @@ public final class SnapshotUploader {
     public Manifest upload(List<Source> sources, Instant time, String version, int topics) throws IOException {
         for (Source source : sources) {
             progress.expect(source.files().image().bytes());
-            source.files().untieredSegments().forEach(piece -> progress.expect(piece.bytes() - reusable(piece).map(Manifest.Segment::bytes).orElse(0L)));
+            source.files()
+                    .untieredSegments()
+                    .forEach(piece -> progress.expect(piece.bytes()
+                            - reusable(piece).map(Manifest.Segment::bytes).orElse(0L)));
         }
         List<Manifest.ShardFiles> shards = new ArrayList<>();
         for (Source source : sources) {
             Map<String, Manifest.Segment> segments = new ConcurrentSkipListMap<>();
-            Transfers.forEach(source.files().untieredSegments(), piece -> segments.put(piece.name(), uploadSegment(source.files(), piece)));
+            Transfers.forEach(
+                    source.files().untieredSegments(),
+                    piece -> segments.put(piece.name(), uploadSegment(source.files(), piece)));
             try (DiskFile file = source.files().open(source.files().image())) {
                 StoredObject image = putUnverified("images/" + shards.size(), file, file.size());
                 shards.add(new Manifest.ShardFiles(image, List.copyOf(segments.values()), source.tiered()));
             }
             reportGaps(segments.values());
         }
-        long bytes = shards.stream().flatMap(Manifest.ShardFiles::objects).mapToLong(StoredObject::bytes).sum();
-        return new Manifest(new SnapshotSummary(id, time, version, shards.size(), topics, bytes, addedBytes.get()), shards);
+        long bytes = shards.stream()
+                .flatMap(Manifest.ShardFiles::objects)
+                .mapToLong(StoredObject::bytes)
+                .sum();
+        return new Manifest(
+                new SnapshotSummary(id, time, version, shards.size(), topics, bytes, addedBytes.get()), shards);
     }
 
     private void reportGaps(Collection<Manifest.Segment> sorted) {
@@ -113,7 +127,8 @@ public final class SnapshotUploader {
 
     private Optional<Manifest.Segment> reusable(SnapshotPiece piece) {
         return Optional.ofNullable(previous.get(piece.name()))
-                .filter(saved -> saved.bytes() == piece.bytes() || (saved.bytes() < piece.bytes() && saved.parts().size() < PARTS_MAX));
+                .filter(saved -> saved.bytes() == piece.bytes()
+                        || (saved.bytes() < piece.bytes() && saved.parts().size() < PARTS_MAX));
     }
 
     private Manifest.Segment uploadSegment(OutgoingSnapshot files, SnapshotPiece piece) throws IOException {
@@ -137,7 +152,8 @@ public final class SnapshotUploader {
             } catch (CorruptFileException e) {
                 // Failing here would let one corrupt batch prevent every backup until retention deletes it.
                 progress.problem("a segment that is damaged on this node was saved as it is: " + e.getMessage());
-                StoredObject whole = putUnverified(stem(piece, baseOffset, "damaged"), file, Math.min(file.size(), piece.bytes()));
+                StoredObject whole =
+                        putUnverified(stem(piece, baseOffset, "damaged"), file, Math.min(file.size(), piece.bytes()));
                 return new Manifest.Segment(piece.name(), Manifest.Segment.DAMAGED, List.of(whole));
             }
         }
@@ -146,15 +162,25 @@ public final class SnapshotUploader {
     /** Verifies and uploads the batches that follow the saved parts. */
     private Manifest.Segment extend(Manifest.Segment saved, DiskFile file, SnapshotPiece piece) throws IOException {
         SegmentRange range = SegmentRange.scan(
-                Path.of(piece.name()), file, Math.toIntExact(saved.bytes()), Math.toIntExact(piece.bytes()), saved.endOffset());
+                Path.of(piece.name()),
+                file,
+                Math.toIntExact(saved.bytes()),
+                Math.toIntExact(piece.bytes()),
+                saved.endOffset());
         List<StoredObject> parts = new ArrayList<>(saved.parts());
-        parts.add(put(stem(piece, range.firstOffset(), Long.toString(range.endOffset())), file, range.position(), range.bytes(), range.crc()));
+        parts.add(put(
+                stem(piece, range.firstOffset(), Long.toString(range.endOffset())),
+                file,
+                range.position(),
+                range.bytes(),
+                range.crc()));
         return new Manifest.Segment(piece.name(), range.endOffset(), parts);
     }
 
     private static String stem(SnapshotPiece piece, long firstOffset, String end) {
         Path path = Path.of(piece.name());
-        return "backup/" + ShardDirectory.topicIdOf(path.getName(0)).orElseThrow() + "/" + path.getName(1) + "/" + firstOffset + "-" + end;
+        return "backup/" + ShardDirectory.topicIdOf(path.getName(0)).orElseThrow() + "/" + path.getName(1) + "/"
+                + firstOffset + "-" + end;
     }
 
     private StoredObject putUnverified(String stem, DiskFile file, long bytes) throws IOException {
@@ -169,7 +195,10 @@ public final class SnapshotUploader {
         if (exists(object)) {
             progress.expect(-bytes);
         } else {
-            store.put(id.history().key(object.name()), bytes, () -> reporting(new DiskFileInput(file, position, position + bytes)));
+            store.put(
+                    id.history().key(object.name()),
+                    bytes,
+                    () -> reporting(new DiskFileInput(file, position, position + bytes)));
         }
         return object;
     }

@@ -1,18 +1,14 @@
 package io.mq.core.backup;
 
-import io.mq.core.objectstore.StoredObject;
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentSkipListMap;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Checks that a store has all objects of a snapshot. Needs no encryption keys. */
 public final class SnapshotVerifier {
@@ -24,7 +20,8 @@ public final class SnapshotVerifier {
      *
      * @param isDeep whether to download each object and verify its checksum, instead of checking only its size
      */
-    public static Map<StoredObject, String> verify(ObjectStore store, Manifest manifest, boolean isDeep, Progress progress) throws IOException {
+    public static Map<StoredObject, String> verify(
+            ObjectStore store, Manifest manifest, boolean isDeep, Progress progress) throws IOException {
         History history = manifest.id().history();
         if (!isDeep) {
             return verifySizes(store, manifest, history.list(store, ""));
@@ -53,7 +50,11 @@ public final class SnapshotVerifier {
             if (size == null) {
                 problems.put(object, new NoSuchObjectException(store, key).getMessage());
             } else if (size != object.bytes()) {
-                problems.put(object, new CorruptObjectException(store, key, "it has %d bytes instead of %d".formatted(size, object.bytes())).getMessage());
+                problems.put(
+                        object,
+                        new CorruptObjectException(
+                                        store, key, "it has %d bytes instead of %d".formatted(size, object.bytes()))
+                                .getMessage());
             }
         });
         return problems;

@@ -1,12 +1,10 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.tier.TierStatus;
-import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.backup.Snapshots;
-import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.BrokerPlatform;
@@ -14,6 +12,8 @@ import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.tier.TierStatus;
+import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.checkpoint.CheckpointStore;

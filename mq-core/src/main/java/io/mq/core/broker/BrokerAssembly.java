@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
@@ -37,6 +36,7 @@ import io.mq.core.broker.shard.RecoveryMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.broker.topic.Topics;
@@ -197,7 +197,10 @@ final class BrokerAssembly {
         isStoreUnused = () -> shards.catalog().state().store().lastSnapshot().isEmpty()
                 && shards.state().logs().stream().allMatch(log -> log.tier().count() == 0);
         Tiering.Config tierConfig = new Tiering.Config(
-                directory.tierCache(), config.tierCacheBytes(), config.freeBytesMin(), keyring.masterKeyId().isPresent());
+                directory.tierCache(),
+                config.tierCacheBytes(),
+                config.freeBytesMin(),
+                keyring.masterKeyId().isPresent());
         tiering = Tiering.open(tierConfig, shards, platform, objectStore);
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
@@ -321,7 +324,14 @@ final class BrokerAssembly {
                 keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 platform.nanoClock());
         Topics topics = new Topics(
-                shards, propagator, encryption, levels, config.limits(), config.segmentBytes(), objectStore.isPresent(), platform.clock());
+                shards,
+                propagator,
+                encryption,
+                levels,
+                config.limits(),
+                config.segmentBytes(),
+                objectStore.isPresent(),
+                platform.clock());
         StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
         Appender appender = new Appender(
                 shards,
@@ -425,7 +435,13 @@ final class BrokerAssembly {
                 publisher,
                 new BatchPublisher(shards, appender, config.limits(), platform.clock()),
                 new MessageFetcher(shards, delivery),
-                new Searches(shards.state(), delivery, shards::caughtUp, threads.search(), threads.tail(), config.tierCacheBytes()),
+                new Searches(
+                        shards.state(),
+                        delivery,
+                        shards::caughtUp,
+                        threads.search(),
+                        threads.tail(),
+                        config.tierCacheBytes()),
                 startSampler(status.nodeId(), gauges),
                 groups,
                 new Consumers(

@@ -1,9 +1,8 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.maintenance.RetentionHold;
-import java.util.stream.Stream;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.encryption.EncryptionStatus;
+import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.metrics.CorruptionReports;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reports the broker's health and statistics to health checks, metrics and operators.
@@ -140,7 +140,8 @@ public final class BrokerStatus {
 
     /** Returns the warnings for the operator. Each includes the recommended action. */
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), new RetentionHold(shards).warning().stream()).toList();
+        return Stream.concat(warnings.stream(), new RetentionHold(shards).warning().stream())
+                .toList();
     }
 
     private void checkpointProblem(List<String> problems) {

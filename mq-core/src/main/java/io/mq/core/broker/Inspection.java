@@ -139,8 +139,13 @@ public final class Inspection {
         long first = reports.isEmpty() ? 0 : reports.get(0).baseOffset();
         out.printf(
                 "  %s/%s  %,d segments, %,d bytes%s%n",
-                topic.getFileName(), partition.getFileName(), reports.size(), bytes,
-                first == 0 ? "" : " from offset %d (earlier messages have expired or are in tiered storage)".formatted(first));
+                topic.getFileName(),
+                partition.getFileName(),
+                reports.size(),
+                bytes,
+                first == 0
+                        ? ""
+                        : " from offset %d (earlier messages have expired or are in tiered storage)".formatted(first));
         for (Iterator<LogInspection.Report> each = reports.iterator(); each.hasNext(); ) {
             LogInspection.Report report = each.next();
             if (each.hasNext()) {

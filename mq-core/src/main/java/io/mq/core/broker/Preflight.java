@@ -1,8 +1,7 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.offline.SignInGuard;
-import io.mq.core.file.NioDisk;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.offline.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
@@ -13,6 +12,7 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
+import io.mq.core.file.NioDisk;
 import io.mq.core.objectstore.S3Config;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.tls.NodeFiles;

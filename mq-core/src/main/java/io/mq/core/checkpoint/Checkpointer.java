@@ -1,9 +1,5 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.storage.SegmentRewrite;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
@@ -13,11 +9,15 @@ import io.mq.core.state.LogFiles.DeletedTopic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
+import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,16 +1,12 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.file.NumberedFile;
-import io.mq.core.message.Place;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.HashMap;
-import java.util.Map;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CheckedFile;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.Logs;
@@ -21,10 +17,14 @@ import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A checkpoint that another node or a backup reads file by file. It consists of the state image and the segments that the
@@ -163,7 +163,8 @@ public final class OutgoingSnapshot implements Closeable {
             file.readFully(target, offset);
         }
         if (target.hasRemaining()) {
-            throw new IOException("%s ends before byte %d".formatted(files.get(pieces.get(piece)), offset + target.limit()));
+            throw new IOException(
+                    "%s ends before byte %d".formatted(files.get(pieces.get(piece)), offset + target.limit()));
         }
     }
 

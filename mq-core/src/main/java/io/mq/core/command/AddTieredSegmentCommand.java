@@ -1,8 +1,8 @@
 package io.mq.core.command;
 
 import io.mq.core.message.Packer;
-import io.mq.core.message.Unpacker;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Unpacker;
 
 /**
  * Records that a segment is in the object store. Returns false and does nothing unless it is the log's oldest segment

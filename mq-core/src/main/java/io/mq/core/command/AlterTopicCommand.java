@@ -49,6 +49,7 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
     }
 
     private static AlterTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
-        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicFields.configWithLifetime(source, lifetimeBytes));
+        return new AlterTopicCommand(
+                source.getInt(), source.getInt(), TopicFields.configWithLifetime(source, lifetimeBytes));
     }
 }

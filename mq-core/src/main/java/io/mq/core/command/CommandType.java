@@ -72,7 +72,8 @@ public enum CommandType {
     CREATE_TIERED_TOPIC(75, FeatureLevels.RELEASE_0_4, CreateTopicCommand.class, CreateTopicCommand::readTiered),
     ALTER_TIERED_TOPIC(76, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readTiered),
     PUT_TIERED_TOPIC(77, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readTiered),
-    RESUME_RETENTION(85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand())),
+    RESUME_RETENTION(
+            85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand())),
     ADD_TIERED_SEGMENT(
             80, FeatureLevels.RELEASE_0_4, AddTieredSegmentCommand.class, packed(AddTieredSegmentCommand::unpack));
 

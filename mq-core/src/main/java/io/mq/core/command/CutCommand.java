@@ -1,8 +1,8 @@
 package io.mq.core.command;
 
-import java.time.Duration;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import java.time.Duration;
 
 /**
  * Marks the position in a shard's log at which a snapshot of several shards is taken. Returns false and does nothing if

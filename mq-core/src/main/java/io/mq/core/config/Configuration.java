@@ -48,7 +48,12 @@ public final class Configuration {
                                 text.isPresent() ? ValueText.resolve(text.get(), source) : setting.defaultText()));
             } catch (IllegalArgumentException e) {
                 errors.add("%s=%s %s (expected: %s, %s)"
-                        .formatted(setting.key(), setting.redact(text.orElse("")), e.getMessage(), setting.type(), setting.bounds()));
+                        .formatted(
+                                setting.key(),
+                                setting.redact(text.orElse("")),
+                                e.getMessage(),
+                                setting.type(),
+                                setting.bounds()));
             }
         }
         if (!errors.isEmpty()) {

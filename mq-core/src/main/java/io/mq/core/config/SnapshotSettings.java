@@ -14,10 +14,16 @@ public final class SnapshotSettings {
             "",
             "1s to 365d, or empty for no schedule",
             "The interval between automatic snapshots. Needs mq.store.url.",
-            text -> text.isEmpty() ? Optional.empty() : Optional.of(Parsers.duration(Duration.ofSeconds(1), Duration.ofDays(365)).apply(text)));
+            text -> text.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Parsers.duration(Duration.ofSeconds(1), Duration.ofDays(365))
+                            .apply(text)));
 
     public static final Setting<Integer> KEEP = GROUP.integer(
-            "mq.snapshot.keep", "24", 1, 10_000,
+            "mq.snapshot.keep",
+            "24",
+            1,
+            10_000,
             "How many snapshots are kept. Older ones are pruned after each automatic snapshot, and by 'mq snapshot prune'.");
 
     public static final Setting<Long> BYTES_PER_SECOND = GROUP.add(
@@ -29,7 +35,10 @@ public final class SnapshotSettings {
             Parsers.bytesOrUnlimited(64 * SettingGroup.KIB));
 
     public static final Setting<Duration> CLEANUP_INTERVAL = GROUP.duration(
-            "mq.store.cleanup-interval", "5m", Duration.ofMillis(100), SettingGroup.DAY,
+            "mq.store.cleanup-interval",
+            "5m",
+            Duration.ofMillis(100),
+            SettingGroup.DAY,
             "How often the store is checked for tiered segments that no topic or snapshot needs any more.");
 
     private SnapshotSettings() {}

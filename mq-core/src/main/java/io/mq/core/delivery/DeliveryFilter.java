@@ -1,17 +1,17 @@
 package io.mq.core.delivery;
 
-import io.mq.core.message.TieredSegment;
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -42,10 +42,12 @@ public final class DownloadWaits {
 
     /** Returns the tiered segment that contains an offset, if this node has evicted its local copy. */
     public static Optional<TieredSegment> findEvicted(SegmentLog log, long offset) {
-        return log.tier().find(offset).filter(segment -> log.tier()
-                .nextToEvict()
-                .map(local -> segment.baseOffset() < local.baseOffset())
-                .orElse(true));
+        return log.tier()
+                .find(offset)
+                .filter(segment -> log.tier()
+                        .nextToEvict()
+                        .map(local -> segment.baseOffset() < local.baseOffset())
+                        .orElse(true));
     }
 
     /**
@@ -138,8 +140,8 @@ public final class DownloadWaits {
         return miss.ready()
                 .copy()
                 .completeOnTimeout(null, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure ->
-                        new CompletableFuture<Void>().completeOnTimeout(null, BACKOFF.toMillis(), TimeUnit.MILLISECONDS));
+                .exceptionallyCompose(failure -> new CompletableFuture<Void>()
+                        .completeOnTimeout(null, BACKOFF.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Returns the error for a caller that cannot wait any longer. */

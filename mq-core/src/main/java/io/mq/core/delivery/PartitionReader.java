@@ -1,6 +1,5 @@
 package io.mq.core.delivery;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
@@ -8,6 +7,7 @@ import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

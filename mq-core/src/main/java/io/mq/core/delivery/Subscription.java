@@ -1,10 +1,10 @@
 package io.mq.core.delivery;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.message.PartitionId;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -288,8 +288,7 @@ public final class Subscription {
     private void runInPool(boolean isFirst) {
         run(() -> {
             runControls();
-            return (isFirst && mustWaitForTurn())
-                    || send(RUN_MESSAGES_MAX, this::sendStored);
+            return (isFirst && mustWaitForTurn()) || send(RUN_MESSAGES_MAX, this::sendStored);
         });
     }
 

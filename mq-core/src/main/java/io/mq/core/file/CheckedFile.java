@@ -7,7 +7,6 @@ import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -64,13 +63,14 @@ public final class CheckedFile {
                         path, 0, "file of %d bytes, at least %d expected".formatted(file.size(), CHECKSUM_BYTES));
             }
             requireIntact(path, file, end);
-            return reader.read(new DataInputStream(new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES)));
+            return reader.read(
+                    new DataInputStream(new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES)));
         }
     }
 
     private static void requireIntact(Path path, DiskFile file, long end) throws IOException {
-        CheckedInputStream checked =
-                new CheckedInputStream(new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES), new CRC32C());
+        CheckedInputStream checked = new CheckedInputStream(
+                new BufferedInputStream(new DiskFileInput(file, 0, end), BUFFER_BYTES), new CRC32C());
         checked.skip(end);
         long found = new DataInputStream(new DiskFileInput(file, end, end + CHECKSUM_BYTES)).readLong();
         if (checked.getChecksum().getValue() != found) {

@@ -28,9 +28,8 @@ public final class CorruptFileException extends IOException {
     }
 
     private CorruptFileException(Path file, String place) {
-        super(
-                "%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage; %s"
-                        .formatted(file, place, ADVICE));
+        super("%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage; %s"
+                .formatted(file, place, ADVICE));
         this.finding = file + place;
         this.place = place;
         this.isKnownGap = false;

@@ -54,7 +54,8 @@ public final class NioDisk implements Disk {
     public Optional<FileStatus> status(Path path) throws IOException {
         try {
             BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
-            return Optional.of(new FileStatus(found.isDirectory(), found.size(), found.lastModifiedTime().toInstant()));
+            return Optional.of(new FileStatus(
+                    found.isDirectory(), found.size(), found.lastModifiedTime().toInstant()));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

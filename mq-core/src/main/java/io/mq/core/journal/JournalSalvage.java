@@ -74,7 +74,8 @@ public final class JournalSalvage {
 
     /** Decodes a Raft entry, or returns empty if it is damaged. The commands refer to the given array. */
     public static Optional<List<Command<?>>> decode(byte[] entry) {
-        return Optional.ofNullable(JournalBlock.parse(ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN), 0)).map(JournalSalvage::commandsOf);
+        return Optional.ofNullable(JournalBlock.parse(ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN), 0))
+                .map(JournalSalvage::commandsOf);
     }
 
     private static List<Command<?>> commandsOf(JournalBlock block) {
@@ -82,7 +83,10 @@ public final class JournalSalvage {
         try {
             block.forEachCommand((command, index) -> commands.add(command));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(StartupFailure.NEWER_DATA_FORMAT, "the journal has a command that this version does not know; use the version of mq that wrote it", e);
+            throw new StartupException(
+                    StartupFailure.NEWER_DATA_FORMAT,
+                    "the journal has a command that this version does not know; use the version of mq that wrote it",
+                    e);
         }
         return commands;
     }

@@ -1,8 +1,8 @@
 package io.mq.core.message;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -87,7 +87,9 @@ final class DirectoryObjectStore implements ObjectStore {
         disk.createDirectory(uploads);
         Instant limit = clock.instant().minus(UPLOAD_IDLE_MAX);
         for (Path file : disk.list(uploads)) {
-            if (disk.status(file).filter(status -> status.modified().isBefore(limit)).isPresent()) {
+            if (disk.status(file)
+                    .filter(status -> status.modified().isBefore(limit))
+                    .isPresent()) {
                 disk.delete(file);
             }
         }
@@ -282,9 +284,8 @@ final class DirectoryObjectStore implements ObjectStore {
     private ObjectStoreException failure(IOException e) {
         return e instanceof ObjectStoreException known
                 ? known
-                : new ObjectStoreException(
-                        "the store %s failed (%s: %s); check its mount, permissions and free space"
-                                .formatted(root.path(), e.getClass().getSimpleName(), e.getMessage()));
+                : new ObjectStoreException("the store %s failed (%s: %s); check its mount, permissions and free space"
+                        .formatted(root.path(), e.getClass().getSimpleName(), e.getMessage()));
     }
 
     @Override

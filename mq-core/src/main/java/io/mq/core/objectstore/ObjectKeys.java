@@ -9,7 +9,8 @@ public final class ObjectKeys {
         for (String part : key.split("/", -1)) {
             if (part.isEmpty() || part.startsWith(".") || part.indexOf('\0') >= 0) {
                 throw new ObjectStoreException(
-                        "'%s' is not an object key: no part of the path may be empty or start with a dot".formatted(key));
+                        "'%s' is not an object key: no part of the path may be empty or start with a dot"
+                                .formatted(key));
             }
         }
         return key;

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -10,6 +9,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

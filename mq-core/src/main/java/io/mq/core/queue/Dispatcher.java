@@ -1,10 +1,8 @@
 package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Status;
-import io.mq.core.delivery.DownloadWaits;
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Status;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Granted;
@@ -12,6 +10,7 @@ import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -20,6 +19,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -320,7 +320,11 @@ final class Dispatcher {
                                                     granted.get(i)));
                                 }
                             } else if (Failures.cause(failure) instanceof SegmentNotCachedException miss) {
-                                awaitDownload(offer.source, miss, offer.backlogSummary, CompletableFuture.completedFuture(null));
+                                awaitDownload(
+                                        offer.source,
+                                        miss,
+                                        offer.backlogSummary,
+                                        CompletableFuture.completedFuture(null));
                             } else {
                                 failed(
                                         offer,
@@ -355,10 +359,14 @@ final class Dispatcher {
      * tiered dead-letter topic is then first noticed by {@link #deliver}.
      */
     private void requireFirstReadyDownloaded(Offer offer) {
-        boolean isTiered = context.state().log(offer.queue.partition()).filter(log -> log.tier().bytes() > 0).isPresent();
+        boolean isTiered = context.state()
+                .log(offer.queue.partition())
+                .filter(log -> log.tier().bytes() > 0)
+                .isPresent();
         if (isTiered || offer.source.download != null) {
-            backlog(offer.queue).ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
-                    .forEach(first -> context.records().requireDownloaded(first.content())));
+            backlog(offer.queue)
+                    .ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
+                            .forEach(first -> context.records().requireDownloaded(first.content())));
         }
     }
 
@@ -387,7 +395,8 @@ final class Dispatcher {
             member.leased(topic, withoutDamaged(share));
         } catch (SegmentNotCachedException miss) {
             BacklogSummary summary = backlog(offer.queue)
-                    .map(backlog -> backlog.summary(context.now(), context.state().settings(group).retries()))
+                    .map(backlog -> backlog.summary(
+                            context.now(), context.state().settings(group).retries()))
                     .orElse(offer.backlogSummary);
             awaitDownload(offer.source, miss, summary, context.settle(topic, offer.queue, share.released()));
         }

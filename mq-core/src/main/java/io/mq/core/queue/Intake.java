@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
@@ -14,6 +13,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -11,6 +10,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,7 +1,5 @@
 package io.mq.core.queue;
 
-import java.util.function.Function;
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.Record;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.SettleCommand.MessageSettlement;
@@ -11,6 +9,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,11 +66,13 @@ public final class LeasedBatch {
      * all messages are released. Messages that would have to wait for a download are released and omitted.
      */
     public CompletableFuture<List<LeasedMessage>> open() {
-        return CompletableFuture.completedFuture(null).thenComposeAsync(start -> read(), context.delivery()::execute).whenComplete((messages, failure) -> {
-            if (failure != null) {
-                release();
-            }
-        });
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(start -> read(), context.delivery()::execute)
+                .whenComplete((messages, failure) -> {
+                    if (failure != null) {
+                        release();
+                    }
+                });
     }
 
     /** Returns undelivered messages to the queue without counting a delivery attempt. */

@@ -1,12 +1,12 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
-import java.util.Optional;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A consumer that waits for messages from a queue group: either a stream or a single receive call. Accessed only by the

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
@@ -12,6 +11,7 @@ import io.mq.core.error.Kind;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.mq.core.queue;
 
 import io.mq.core.delivery.DownloadWaits;
-import io.mq.core.storage.SegmentNotCachedException;
-import java.util.Optional;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,13 +1,12 @@
 package io.mq.core.queue;
 
-import io.mq.core.delivery.DownloadWaits;
-import java.util.function.IntSupplier;
 import io.mq.core.command.Command;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 

@@ -1,16 +1,16 @@
 package io.mq.core.queue;
 
-import io.mq.core.delivery.DownloadWaits;
-import io.mq.core.storage.SegmentLog;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.LeaseCommand;
+import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
@@ -127,7 +127,10 @@ public final class QueueMaintenance {
             tasks.start("maintenance", queue, () -> advance(topic, backlog, retries));
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
-            tasks.start("dead-lettering", queue, () -> context.downloads().retry(() -> copier.writeDeadLetters(topic, backlog)));
+            tasks.start(
+                    "dead-lettering",
+                    queue,
+                    () -> context.downloads().retry(() -> copier.writeDeadLetters(topic, backlog)));
         }
         if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
             LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.circuitOpen(topic, queue));

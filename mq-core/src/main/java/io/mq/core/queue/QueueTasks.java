@@ -1,8 +1,8 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -20,6 +19,7 @@ import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -102,7 +102,9 @@ final class StoredRecords {
 
     /** Throws {@link SegmentNotCachedException} if a record must be downloaded. Reads only tiered records. */
     void requireDownloaded(Place place) {
-        if (state.log(place.log()).flatMap(log -> log.tier().find(place.offset())).isEmpty()) {
+        if (state.log(place.log())
+                .flatMap(log -> log.tier().find(place.offset()))
+                .isEmpty()) {
             return;
         }
         try {

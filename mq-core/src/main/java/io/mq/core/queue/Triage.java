@@ -1,10 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.storage.SegmentNotCachedException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashSet;
-import java.util.function.Supplier;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
@@ -12,11 +7,16 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -116,20 +116,20 @@ public final class Triage {
     private CompletableFuture<List<MessagePlace>> selectAmong(
             List<MessagePlace> named, DeliveryState state, FailureFilter filter) {
         List<MessagePlace> selected = new ArrayList<>();
-        return context.upToDate(group, topic)
-                .thenCompose(found -> {
-                    Deque<MessagePlace> rest = new ArrayDeque<>(new LinkedHashSet<>(named));
-                    Supplier<List<MessagePlace>> selectRest = () -> {
-                        for (; !rest.isEmpty(); rest.remove()) {
-                            find(found, rest.element())
-                                    .filter(item -> item.status().deliveryState() == state)
-                                    .filter(item -> filter.admits(item, () -> context.records().reasonOf(item)))
-                                    .ifPresent(item -> selected.add(rest.element()));
-                        }
-                        return selected;
-                    };
-                    return context.query(selectRest, rest::size);
-                });
+        return context.upToDate(group, topic).thenCompose(found -> {
+            Deque<MessagePlace> rest = new ArrayDeque<>(new LinkedHashSet<>(named));
+            Supplier<List<MessagePlace>> selectRest = () -> {
+                for (; !rest.isEmpty(); rest.remove()) {
+                    find(found, rest.element())
+                            .filter(item -> item.status().deliveryState() == state)
+                            .filter(item ->
+                                    filter.admits(item, () -> context.records().reasonOf(item)))
+                            .ifPresent(item -> selected.add(rest.element()));
+                }
+                return selected;
+            };
+            return context.query(selectRest, rest::size);
+        });
     }
 
     private Optional<Item> find(Topic found, MessagePlace place) {

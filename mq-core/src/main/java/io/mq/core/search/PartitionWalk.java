@@ -1,10 +1,10 @@
 package io.mq.core.search;
 
-import io.mq.core.delivery.DownloadWaits;
-import io.mq.core.message.TieredSegment;
 import io.mq.batch.RecordBatch;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;

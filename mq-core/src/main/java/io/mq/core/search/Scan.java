@@ -1,6 +1,5 @@
 package io.mq.core.search;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
@@ -13,6 +12,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,10 +1,8 @@
 package io.mq.core.search;
 
-import io.mq.core.error.Failures;
-import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
@@ -21,6 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -84,7 +84,11 @@ public final class Searches {
             Scan scan = new Scan(state, context, topic, query, cache);
             Cursor rest = scan.advance(
                     query.cursor().isEmpty()
-                            ? begin(topic, partition -> query.covers(partition) ? window : Window.ALL, direction, ranges)
+                            ? begin(
+                                    topic,
+                                    partition -> query.covers(partition) ? window : Window.ALL,
+                                    direction,
+                                    ranges)
                             : Cursor.parse(query.cursor(), topic, direction));
             if (scan.scanned() == 0) {
                 scan.rethrowMiss();
@@ -108,10 +112,10 @@ public final class Searches {
         if (last > 0 && query.cursor().isEmpty()) {
             // A tail must start even while the store is down. It then reports the tiered messages as unsearched.
             return newest(query.limitedTo(last), RECENT_DOWNLOADS_MAX)
-                    .exceptionallyCompose(failure ->
-                            Failures.cause(failure) instanceof BrokerException e && e.reason() == Reason.STORE_UNAVAILABLE
-                                    ? newest(query.limitedTo(last), 0)
-                                    : CompletableFuture.failedFuture(failure));
+                    .exceptionallyCompose(failure -> Failures.cause(failure) instanceof BrokerException e
+                                    && e.reason() == Reason.STORE_UNAVAILABLE
+                            ? newest(query.limitedTo(last), 0)
+                            : CompletableFuture.failedFuture(failure));
         }
         long deadlineNanos = context.nanoClock().getAsLong() + wait.toNanos();
         CacheUse cache = new CacheUse(segmentCacheBytes);

@@ -550,7 +550,12 @@ public final class Session {
 
     /** Lets retention delete messages again after a restore or recovery. */
     public CompletableFuture<ClusterDescription> resumeRetention() {
-        return alterCluster("resume-retention", "", () -> broker.retentionHold().end().thenCompose(done -> broker.cluster().describe()));
+        return alterCluster(
+                "resume-retention",
+                "",
+                () -> broker.retentionHold()
+                        .end()
+                        .thenCompose(done -> broker.cluster().describe()));
     }
 
     public CompletableFuture<ClusterDescription> finishUpgrade() {

@@ -36,7 +36,8 @@ public final class SnapshotSession {
     }
 
     public SnapshotJob prune(OptionalInt keep) {
-        String object = "snapshots, keeping " + keep.orElse(snapshots.status().config().keep());
+        String object =
+                "snapshots, keeping " + keep.orElse(snapshots.status().config().keep());
         return start("prune", object, () -> snapshots.prune(keep));
     }
 

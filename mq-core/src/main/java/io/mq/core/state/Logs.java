@@ -1,12 +1,7 @@
 package io.mq.core.state;
 
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.message.Place;
-import io.mq.core.message.TieredSegment;
-import io.mq.core.storage.LogTier;
-import io.mq.core.storage.SegmentCache;
-import java.util.stream.Collectors;
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.AdvanceLogStartCommand.Advanced;
 import io.mq.core.command.AppendCommand;
@@ -17,11 +12,15 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.state.LogFiles.ChangedLog;
 import io.mq.core.state.LogFiles.DeletedTopic;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.LogStorage;
+import io.mq.core.storage.LogTier;
+import io.mq.core.storage.SegmentCache;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
@@ -41,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The partition logs and side logs of a shard. Modified only by the state machine thread; any thread may read. */
 public final class Logs implements StatePart {
@@ -260,16 +260,26 @@ public final class Logs implements StatePart {
         open(topic, firstPartition, Map.of(), (partition, tier) -> {});
     }
 
-    private void open(Topic topic, int firstPartition, Map<PartitionId, LogState> states, BiConsumer<PartitionId, LogTier> loadTier) throws IOException {
+    private void open(
+            Topic topic,
+            int firstPartition,
+            Map<PartitionId, LogState> states,
+            BiConsumer<PartitionId, LogTier> loadTier)
+            throws IOException {
         for (int i = firstPartition; i < topic.partitions(); i++) {
             if (topic.shardOf(i) == directory.shard()) {
                 PartitionId partition = topic.partition(i);
-                open(topic, partition, states.getOrDefault(partition, LogState.NEW), tier -> loadTier.accept(partition, tier));
+                open(
+                        topic,
+                        partition,
+                        states.getOrDefault(partition, LogState.NEW),
+                        tier -> loadTier.accept(partition, tier));
             }
         }
     }
 
-    private void open(Topic topic, PartitionId partition, LogState state, Consumer<LogTier> loadTier) throws IOException {
+    private void open(Topic topic, PartitionId partition, LogState state, Consumer<LogTier> loadTier)
+            throws IOException {
         SegmentLog log = SegmentLog.open(storage, directory.partition(topic, partition), topic.segmentBytes(), state);
         loadTier.accept(log.tier());
         if (!isRecovering) {
@@ -313,7 +323,8 @@ public final class Logs implements StatePart {
     public void load(StateImage image) throws IOException {
         Map<PartitionId, List<TieredSegment>> tiered =
                 image.rows(TIERED).values().stream().collect(Collectors.groupingBy(TieredSegment::partition));
-        Map<PartitionId, List<LogGap>> gaps = LogGap.allOf(image).stream().collect(Collectors.groupingBy(LogGap::partition));
+        Map<PartitionId, List<LogGap>> gaps =
+                LogGap.allOf(image).stream().collect(Collectors.groupingBy(LogGap::partition));
         for (Topic topic : Catalog.topicsOf(image)) {
             open(topic, 0, image.rows(LOGS), (partition, tier) -> {
                 tiered.getOrDefault(partition, List.of()).forEach(tier::add);

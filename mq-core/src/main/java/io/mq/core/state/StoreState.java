@@ -1,14 +1,14 @@
 package io.mq.core.state;
 
-import io.mq.core.command.LogPosition;
-import java.util.function.BiConsumer;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.command.CutCommand;
+import io.mq.core.command.LogPosition;
 import io.mq.core.message.Topic;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The replicated state that coordinates the use of the object store. Every shard records its last cut; the other values
@@ -66,7 +66,8 @@ public final class StoreState implements StatePart {
     public Optional<CommitSnapshotCommand> lastSnapshot() {
         Map<String, Long> current = numbers;
         return Optional.ofNullable(current.get(SNAPSHOT_NUMBER))
-                .map(number -> new CommitSnapshotCommand(current.get(SNAPSHOT_EPOCH), number, current.get(SNAPSHOT_TIME)));
+                .map(number ->
+                        new CommitSnapshotCommand(current.get(SNAPSHOT_EPOCH), number, current.get(SNAPSHOT_TIME)));
     }
 
     private long number(String name) {
@@ -96,7 +97,13 @@ public final class StoreState implements StatePart {
         if (command.epoch() != epoch()) {
             return false;
         }
-        put(Map.of(SNAPSHOT_EPOCH, command.epoch(), SNAPSHOT_NUMBER, command.number(), SNAPSHOT_TIME, command.timeMillis()));
+        put(Map.of(
+                SNAPSHOT_EPOCH,
+                command.epoch(),
+                SNAPSHOT_NUMBER,
+                command.number(),
+                SNAPSHOT_TIME,
+                command.timeMillis()));
         return true;
     }
 

@@ -2,10 +2,10 @@ package io.mq.core.state;
 
 import io.mq.core.message.Place;
 import io.mq.core.message.TieredSegment;
-import java.io.IOException;
-import java.util.Map;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Map;
 
 /** The checkpoint table of the segments in the object store, by partition and base offset. */
 final class TieredSegmentRows extends StateTable<Place, TieredSegment> {

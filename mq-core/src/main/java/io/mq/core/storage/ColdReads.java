@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
-import java.util.OptionalLong;
 
 /**
  * Reads the segments of one log that are only in the object store, through the {@link SegmentCache}. Reads throw

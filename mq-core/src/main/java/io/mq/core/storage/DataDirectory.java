@@ -1,9 +1,8 @@
 package io.mq.core.storage;
 
-import io.mq.core.file.CorruptFileException;
-import java.util.EnumSet;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.file.PropertiesFile;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -122,7 +122,8 @@ public final class DataDirectory implements Closeable {
     /** Lists the entries of a directory, except those that it can have before a node has stored anything there. */
     public static List<Path> contents(Disk disk, Path root) throws IOException {
         return disk.list(root).stream()
-                .filter(entry -> !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
+                .filter(entry ->
+                        !ALLOWED_IN_NEW_DIRECTORY.contains(entry.getFileName().toString()))
                 .filter(entry -> !entry.endsWith(NODE_PROPERTIES))
                 .toList();
     }

@@ -1,8 +1,8 @@
 package io.mq.core.storage;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.mq.core.file.Disk;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The resources that partition logs share. Only the state machine thread may use the write buffer and the tail cache.
@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  * @param tails the cache of the newest batches
  * @param cache the cache of tiered segments; holds null if the node has no object store
  */
-public record LogStorage(OpenFiles files, ByteBuffer writeBuffer, TailCache tails, AtomicReference<SegmentCache> cache) {
+public record LogStorage(
+        OpenFiles files, ByteBuffer writeBuffer, TailCache tails, AtomicReference<SegmentCache> cache) {
 
     /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
     private static final int WRITE_BUFFER_BYTES = 256 << 10;

@@ -1,7 +1,7 @@
 package io.mq.core.storage;
 
-import java.io.IOException;
 import io.mq.core.message.TieredSegment;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,11 +9,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.NavigableMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The part of a log that is in the object store. The list of tiered segments is replicated state. Each replica decides
@@ -59,7 +59,9 @@ public final class LogTier {
     /** Returns the tiered segment that contains an offset. */
     public Optional<TieredSegment> find(long offset) {
         Map.Entry<Long, TieredSegment> floor = byBaseOffset.floorEntry(offset);
-        return floor == null || floor.getValue().endOffset() <= offset ? Optional.empty() : Optional.of(floor.getValue());
+        return floor == null || floor.getValue().endOffset() <= offset
+                ? Optional.empty()
+                : Optional.of(floor.getValue());
     }
 
     /** Records offsets that a recovery has given up. Call this while opening the log. */
@@ -96,7 +98,9 @@ public final class LogTier {
     public boolean isNext(TieredSegment segment) {
         long end = end();
         boolean continues = byBaseOffset.isEmpty() ? segment.baseOffset() <= end : segment.baseOffset() == end;
-        return continues && segment.endOffset() > end && segment.endOffset() <= log.state().activeBase();
+        return continues
+                && segment.endOffset() > end
+                && segment.endOffset() <= log.state().activeBase();
     }
 
     public void add(TieredSegment segment) {

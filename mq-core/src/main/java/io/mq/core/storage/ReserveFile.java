@@ -68,7 +68,11 @@ public final class ReserveFile {
             try (DiskFile out = disk.open(file)) {
                 out.truncate(keptBytes);
             }
-            LOG.log(Level.WARNING, "The disk is full, so {0} bytes of {1} were released for checkpoints", size - keptBytes, file);
+            LOG.log(
+                    Level.WARNING,
+                    "The disk is full, so {0} bytes of {1} were released for checkpoints",
+                    size - keptBytes,
+                    file);
             return true;
         }
         if (size < targetBytes && usableBytes > freeBytesMin + targetBytes) {

@@ -7,8 +7,11 @@ import io.mq.core.file.DiskFile;
 import io.mq.core.message.TieredSegment;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 
 /**
  * A bounded disk cache of tiered segments, shared by all logs of a node. Downloads start in the order of the requests.
@@ -222,7 +222,9 @@ public final class SegmentCache implements Closeable {
     private long freeBytes() {
         long expected;
         synchronized (this) {
-            expected = loading().mapToLong(entry -> entry.tiered.bytes() - entry.downloadedBytes).sum();
+            expected = loading()
+                    .mapToLong(entry -> entry.tiered.bytes() - entry.downloadedBytes)
+                    .sum();
         }
         try {
             return disk.usableBytes(directory.getParent()) - expected;
@@ -263,12 +265,14 @@ public final class SegmentCache implements Closeable {
         }
         if (isOnlyReader) {
             waiting.remove(next.tiered);
-            return Optional.of(() -> next.ready.completeExceptionally(unavailable(
-                    "the node's disk has no room for a segment of %d bytes; free some space".formatted(next.tiered.bytes()))));
+            return Optional.of(() -> next.ready.completeExceptionally(
+                    unavailable("the node's disk has no room for a segment of %d bytes; free some space"
+                            .formatted(next.tiered.bytes()))));
         }
         Optional<CacheEntry> replaced = leastRecent(entry -> entry.isSpent(now));
         if (next.isRequested) {
-            replaced = replaced.or(() -> leastRecent(entry -> !entry.isRequested)).or(this::newestAfterItsTurn);
+            replaced =
+                    replaced.or(() -> leastRecent(entry -> !entry.isRequested)).or(this::newestAfterItsTurn);
         } else if (replaced.isEmpty()) {
             // Only read-ahead is waiting, and there is no room for it.
             waiting.clear();

@@ -1,18 +1,18 @@
 package io.mq.core.storage;
 
-import io.mq.core.message.TieredSegment;
-import java.util.Optional;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.memory.ReadPool;
+import io.mq.core.message.TieredSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 
@@ -441,7 +441,8 @@ public final class SegmentLog {
         }
         for (int i = 0; i < all.length; i++) {
             try {
-                long offset = all[i].size() == 0 || all[i].baseOffset() < olderBefore ? -1 : all[i].offsetAtTime(timeMillis);
+                long offset =
+                        all[i].size() == 0 || all[i].baseOffset() < olderBefore ? -1 : all[i].offsetAtTime(timeMillis);
                 if (offset >= 0) {
                     return Math.max(offset, start);
                 }

@@ -31,7 +31,8 @@ public final class SegmentSalvage {
      * @param endOffsetMax the base offset of the next segment
      * @return the end offset of the last batch whose header is intact
      */
-    public static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {
+    public static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor)
+            throws IOException {
         try (DiskFile file = disk.open(path)) {
             return new SegmentSalvage(file, file.size()).scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
         }

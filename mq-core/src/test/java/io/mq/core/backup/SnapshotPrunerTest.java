@@ -1,5 +1,7 @@
 package io.mq.core.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.objectstore.StoredObject;
@@ -9,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class SnapshotPrunerTest {
 
@@ -18,13 +19,21 @@ class SnapshotPrunerTest {
         MemoryObjectStore store = new MemoryObjectStore();
         SnapshotId id = new SnapshotId(new History(1), 1);
         List<String> kept = List.of("images/0-1-00000000", "tier/in-snapshot", "tier/live", "staged/4", "notes.txt");
-        Stream.concat(kept.stream(), Stream.of("tier/dead", "staged/1")).forEach(name -> store.objects.put(id.history().key(name), new byte[0]));
-        Manifest.ShardFiles shard = new Manifest.ShardFiles(new StoredObject(kept.get(0), 0, 0), List.of(), List.of(new StoredObject(kept.get(1), 0, 0)));
+        Stream.concat(kept.stream(), Stream.of("tier/dead", "staged/1"))
+                .forEach(name -> store.objects.put(id.history().key(name), new byte[0]));
+        Manifest.ShardFiles shard = new Manifest.ShardFiles(
+                new StoredObject(kept.get(0), 0, 0), List.of(), List.of(new StoredObject(kept.get(1), 0, 0)));
         SnapshotRepository repository = new SnapshotRepository(store);
         repository.stage(new Manifest(new SnapshotSummary(id, Instant.EPOCH, "1", 1, 1, 0, 0), List.of(shard)), 2);
         repository.publish(id, 2);
 
-        SnapshotPruner.prune(store, new StoreEpoch(id.history(), 3, 1, List.of(id)), 1, Set.of("tier/dead", "tier/in-snapshot"), Set.of(), Progress.NONE);
+        SnapshotPruner.prune(
+                store,
+                new StoreEpoch(id.history(), 3, 1, List.of(id)),
+                1,
+                Set.of("tier/dead", "tier/in-snapshot"),
+                Set.of(),
+                Progress.NONE);
 
         assertThat(id.history().list(store, "")).containsOnlyKeys(kept);
     }

@@ -108,7 +108,8 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     public BrokerConfig config() {
-        Configuration configuration = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+        Configuration configuration =
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         return BrokerConfig.from(
                 configuration, HEAP_BYTES, objectStore.isConfigured() ? objectStore : StoreConfig.from(configuration));
     }

@@ -1,8 +1,5 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.journal.Journal;
-import io.mq.core.storage.SegmentRewrite;
-import java.util.concurrent.CompletableFuture;
 import static io.mq.core.broker.shard.ShardDataFixture.NOW;
 import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.append;
@@ -17,6 +14,7 @@ import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.journal.Journal;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -25,11 +23,13 @@ import io.mq.core.state.GroupOffsets;
 import io.mq.core.state.Logs;
 import io.mq.core.state.StateDelta;
 import io.mq.core.state.StateImage;
+import io.mq.core.storage.SegmentRewrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -353,13 +353,16 @@ class CheckpointerTest {
     @Test
     void backupRetainsSegmentsUntilTheDiskIsFullButNeverTheJournal() throws IOException {
         publish(10);
-        try (OutgoingSnapshot backup = checkpointer().pinNow(fixture.data().journal()).files()) {
+        try (OutgoingSnapshot backup =
+                checkpointer().pinNow(fixture.data().journal()).files()) {
             publish(1500);
             fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
             fixture.data().checkpoint();
             backup.open(backup.untieredSegments().get(0)).close();
             create("other");
-            assertThat(disk.files()).filteredOn(file -> file.toString().endsWith(".journal")).hasSizeLessThan(3);
+            assertThat(disk.files())
+                    .filteredOn(file -> file.toString().endsWith(".journal"))
+                    .hasSizeLessThan(3);
 
             checkpointer().setDiskFull(true);
             fixture.data().checkpoint();
@@ -373,13 +376,15 @@ class CheckpointerTest {
         Journal journal = fixture.data().journal();
         publish(3);
         journal.view(position -> {
-            checkpointer().pinAt(position, journal, backup);
-            return position;
-        }).join();
+                    checkpointer().pinAt(position, journal, backup);
+                    return position;
+                })
+                .join();
         publish(2);
         fixture.data().checkpoint();
 
-        assertThat(backup.join().state().rows(Logs.LOGS).get(topic.partition(0)).end()).isEqualTo(3);
+        assertThat(backup.join().state().rows(Logs.LOGS).get(topic.partition(0)).end())
+                .isEqualTo(3);
         assertThat(store.load().rows(Logs.LOGS).get(topic.partition(0)).end()).isEqualTo(5);
     }
 
@@ -387,7 +392,8 @@ class CheckpointerTest {
     void rewriteDoesNotReplaceAFileOfASnapshotThatWasOpenedMeanwhile() throws IOException {
         publish(100);
         fixture.data().checkpoint();
-        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(fixture.log(topic.partition(0)), batch -> batch).orElseThrow()) {
+        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(fixture.log(topic.partition(0)), batch -> batch)
+                .orElseThrow()) {
             assertThat(rewrite.advance(1 << 20)).isFalse();
             assertThat(rewrite.advance(1 << 20)).isTrue();
             OutgoingSnapshot snapshot = checkpointer().openSnapshot();

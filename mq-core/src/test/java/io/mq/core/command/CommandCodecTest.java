@@ -1,6 +1,5 @@
 package io.mq.core.command;
 
-import io.mq.core.message.TieredSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -17,6 +16,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Placement;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
@@ -93,7 +93,8 @@ class CommandCodecTest {
                 new AlterTopicCommand(7, 0, WITH_LIFETIME),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS.withLocalRetention(TopicConfig.FOREVER)),
                 new CreateTopicCommand("t", 1, FULL_CONFIG.withLocalRetention(Duration.ZERO), 4096, TIME),
-                new PutTopicCommand(new Topic(9, "t", 5, WITH_LIFETIME.withLocalRetention(Duration.ofDays(1)), 4096, TIME, 2)),
+                new PutTopicCommand(
+                        new Topic(9, "t", 5, WITH_LIFETIME.withLocalRetention(Duration.ofDays(1)), 4096, TIME, 2)),
                 new CreateTopicCommand("t", 1, WITH_LIFETIME, 4096, TIME),
                 new PutTopicCommand(new Topic(9, "t", 5, WITH_LIFETIME, 4096, TIME, 2)),
                 new DeleteTopicCommand(Integer.MAX_VALUE),

@@ -1,12 +1,12 @@
 package io.mq.core.delivery;
 
-import io.mq.core.storage.SegmentNotCachedException;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.storage.SegmentNotCachedException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 
 class DownloadWaitsTest {
 
@@ -16,7 +16,8 @@ class DownloadWaitsTest {
     private CompletableFuture<String> missFiveTimes() {
         return attempts.incrementAndGet() > 5
                 ? CompletableFuture.completedFuture("read")
-                : CompletableFuture.failedFuture(new SegmentNotCachedException(CompletableFuture.completedFuture(null)));
+                : CompletableFuture.failedFuture(
+                        new SegmentNotCachedException(CompletableFuture.completedFuture(null)));
     }
 
     @Test

@@ -231,7 +231,8 @@ public final class SimulatedDisk implements Disk {
     public synchronized Optional<FileStatus> status(Path path) {
         return directories.contains(path)
                 ? Optional.of(new FileStatus(true, 0, Instant.MAX))
-                : Optional.ofNullable(names.get(path)).map(inode -> new FileStatus(false, inode.content.length, Instant.MAX));
+                : Optional.ofNullable(names.get(path))
+                        .map(inode -> new FileStatus(false, inode.content.length, Instant.MAX));
     }
 
     @Override

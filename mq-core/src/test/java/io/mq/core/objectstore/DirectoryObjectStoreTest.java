@@ -1,25 +1,25 @@
 package io.mq.core.objectstore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.file.Disk;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.SimulatedDisk;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import java.io.IOException;
-import java.nio.file.attribute.FileTime;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 class DirectoryObjectStoreTest extends ObjectStoreContract {
 
@@ -35,7 +35,11 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
     }
 
     private ObjectStore open(Disk disk, boolean mayCreate) {
-        return config(Map.of("mq.store.url", root.toString(), "mq.data-dir", directory.resolve("data").toString()))
+        return config(Map.of(
+                        "mq.store.url",
+                        root.toString(),
+                        "mq.data-dir",
+                        directory.resolve("data").toString()))
                 .open(disk, () -> mayCreate)
                 .orElseThrow();
     }
@@ -106,15 +110,17 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
         put("a/b/old", 1);
         ObjectStore other = store;
         AtomicBoolean isFirst = new AtomicBoolean(true);
-        store = open(new ForwardingDisk(new NioDisk()) {
-            @Override
-            public void rename(Path source, Path target) throws IOException {
-                if (isFirst.getAndSet(false)) {
-                    other.delete("a/b/old");
-                }
-                super.rename(source, target);
-            }
-        }, false);
+        store = open(
+                new ForwardingDisk(new NioDisk()) {
+                    @Override
+                    public void rename(Path source, Path target) throws IOException {
+                        if (isFirst.getAndSet(false)) {
+                            other.delete("a/b/old");
+                        }
+                        super.rename(source, target);
+                    }
+                },
+                false);
 
         put("a/b/new", 2);
 
@@ -146,9 +152,15 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
 
     private void assertUnreachable() {
         List<ThrowingCallable> calls = List.of(
-                () -> put("b", 1), () -> get("a/1"), () -> list(""), () -> store.copy("a/1", "b"), () -> store.delete("a/1"));
+                () -> put("b", 1),
+                () -> get("a/1"),
+                () -> list(""),
+                () -> store.copy("a/1", "b"),
+                () -> store.delete("a/1"));
         for (ThrowingCallable call : calls) {
-            assertThatThrownBy(call).isExactlyInstanceOf(ObjectStoreException.class).hasMessageContaining("unreachable");
+            assertThatThrownBy(call)
+                    .isExactlyInstanceOf(ObjectStoreException.class)
+                    .hasMessageContaining("unreachable");
         }
     }
 

@@ -1,7 +1,13 @@
 package io.mq.core.objectstore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.config.Configuration;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.mq.core.config.Configuration;
-import java.io.IOException;
-import java.io.SequenceInputStream;
 
 /** The behaviour that every {@link ObjectStore} must have. */
 public abstract class ObjectStoreContract {
@@ -132,7 +132,10 @@ public abstract class ObjectStoreContract {
             }
         };
 
-        assertThatThrownBy(() -> store.put("a", 300_000, () -> new SequenceInputStream(new ByteArrayInputStream(content(300_000)), failing)))
+        assertThatThrownBy(() -> store.put(
+                        "a",
+                        300_000,
+                        () -> new SequenceInputStream(new ByteArrayInputStream(content(300_000)), failing)))
                 .isSameAs(failure);
 
         assertThat(closes).hasValue(1);

@@ -31,6 +31,9 @@ class SnapshotSessionTest extends SessionFixture {
 
         assertThat(auditEvents)
                 .map(event -> String.join(" ", event.user(), event.action(), event.object()))
-                .containsExactly("admin create full snapshot", "admin verify newest snapshot", "admin prune snapshots, keeping 2");
+                .containsExactly(
+                        "admin create full snapshot",
+                        "admin verify newest snapshot",
+                        "admin prune snapshots, keeping 2");
     }
 }

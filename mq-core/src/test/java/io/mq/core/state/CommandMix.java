@@ -1,8 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.message.TieredSegment;
-import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Record;
@@ -14,12 +11,13 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
+import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.AssignPartitionCommand;
-import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CreateTopicCommand;
@@ -39,6 +37,7 @@ import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import java.time.Duration;
@@ -182,7 +181,8 @@ final class CommandMix {
         } else if (dice < 65) {
             return anyProducersAppend();
         } else if (dice < 67) {
-            return new AddTieredSegmentCommand(new TieredSegment(anyPartition(), 0, 1, 100, 1, 2, random.nextBoolean(), 3));
+            return new AddTieredSegmentCommand(
+                    new TieredSegment(anyPartition(), 0, 1, 100, 1, 2, random.nextBoolean(), 3));
         }
         return append(anyPartition(), anyBatch());
     }
@@ -254,9 +254,7 @@ final class CommandMix {
                 random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(1 + random.nextInt(1000)),
                 random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(1 + random.nextInt(1000)),
                 random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()),
-                random.nextBoolean()
-                        ? Lifetime.UNSET
-                        : anyLifetime());
+                random.nextBoolean() ? Lifetime.UNSET : anyLifetime());
     }
 
     private Lifetime anyLifetime() {

@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.message.TieredSegment;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
@@ -9,6 +8,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.LogFiles.ChangedLog;
@@ -170,7 +170,9 @@ public final class StateFixture {
                 state.catalog().topics(),
                 offsets,
                 logs,
-                state.logs().all().stream().flatMap(log -> log.tier().segments().stream()).collect(Collectors.toSet()),
+                state.logs().all().stream()
+                        .flatMap(log -> log.tier().segments().stream())
+                        .collect(Collectors.toSet()),
                 Map.copyOf(state.producers().byId()),
                 Map.copyOf(state.producers().sequences()),
                 List.of(

@@ -1,12 +1,13 @@
 package io.mq.core.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.journal.Journal;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class StoreStateTest {
 
@@ -18,8 +19,10 @@ class StoreStateTest {
             long former = journal.submit(new BeginStoreEpochCommand(7)).join();
             long current = journal.submit(new BeginStoreEpochCommand(8)).join();
 
-            assertThat(journal.submit(new CommitSnapshotCommand(current, 1, 20)).join()).isTrue();
-            assertThat(journal.submit(new CommitSnapshotCommand(former, 1, 10)).join()).isFalse();
+            assertThat(journal.submit(new CommitSnapshotCommand(current, 1, 20)).join())
+                    .isTrue();
+            assertThat(journal.submit(new CommitSnapshotCommand(former, 1, 10)).join())
+                    .isFalse();
             assertThat(state.lastSnapshot()).contains(new CommitSnapshotCommand(current, 1, 20));
             assertThat(state.historyId()).isEqualTo(7);
         }

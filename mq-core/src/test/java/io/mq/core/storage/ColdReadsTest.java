@@ -1,7 +1,13 @@
 package io.mq.core.storage;
 
+import static io.mq.core.storage.LogFixture.SEGMENT_BYTES;
+import static io.mq.core.storage.LogFixture.TIME;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import java.io.IOException;
@@ -15,11 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.mq.core.storage.LogFixture.SEGMENT_BYTES;
-import static io.mq.core.storage.LogFixture.TIME;
-import io.mq.core.file.SimulatedDisk;
 
 /** Tests a log with tiered segments and its cache. The test runs the downloads and the cache's clock itself. */
 class ColdReadsTest {
@@ -43,8 +44,14 @@ class ColdReadsTest {
         log = fixture.log();
         for (LogTier.Pending each : log.tier().pending()) {
             TieredSegment segment = new TieredSegment(
-                    new PartitionId(1, 0), each.baseOffset(), each.endOffset(), each.bytes(),
-                    TIME + each.baseOffset(), TIME + each.endOffset() - 1, false, 0);
+                    new PartitionId(1, 0),
+                    each.baseOffset(),
+                    each.endOffset(),
+                    each.bytes(),
+                    TIME + each.baseOffset(),
+                    TIME + each.endOffset() - 1,
+                    false,
+                    0);
             objects.put(segment, fixture.disk().content(each.file()));
             log.tier().add(segment);
             log.tier().evict(segment);
@@ -103,10 +110,14 @@ class ColdReadsTest {
     }
 
     private void assertUnavailable(String cause) {
-        assertThatThrownBy(() -> log.read(new LogCursor(0), 1)).isInstanceOfSatisfying(SegmentNotCachedException.class, e -> {
-            tick(1);
-            assertThatThrownBy(() -> e.ready().getNow(null)).cause().isInstanceOf(BrokerException.class).hasMessageContaining(cause);
-        });
+        assertThatThrownBy(() -> log.read(new LogCursor(0), 1))
+                .isInstanceOfSatisfying(SegmentNotCachedException.class, e -> {
+                    tick(1);
+                    assertThatThrownBy(() -> e.ready().getNow(null))
+                            .cause()
+                            .isInstanceOf(BrokerException.class)
+                            .hasMessageContaining(cause);
+                });
     }
 
     @Test
@@ -181,8 +192,10 @@ class ColdReadsTest {
         assertThat(log.offsetAtTime(TIME + 32)).isEqualTo(32);
         assertThat(log.offsetAtTime(TIME + RECORDS - 1)).isEqualTo(RECORDS - 1);
         Instant now = Instant.ofEpochMilli(TIME + 50);
-        assertThat(Retention.newStart(log, Duration.ofMillis(10), Long.MAX_VALUE, now)).isEqualTo(32);
-        assertThat(Retention.newStart(log, Duration.ofDays(1), SEGMENT_BYTES, now)).isEqualTo(RECORDS - 1 - PER_SEGMENT);
+        assertThat(Retention.newStart(log, Duration.ofMillis(10), Long.MAX_VALUE, now))
+                .isEqualTo(32);
+        assertThat(Retention.newStart(log, Duration.ofDays(1), SEGMENT_BYTES, now))
+                .isEqualTo(RECORDS - 1 - PER_SEGMENT);
         tick(1);
         assertThat(downloads).isZero();
     }

@@ -1,6 +1,5 @@
 package io.mq.core.storage;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -13,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** A partition's log on a simulated disk. The segments are small, so that a few records fill several segments. */
@@ -56,8 +56,11 @@ public final class LogFixture {
     public static LogFixture open(SimulatedDisk disk, Disk seen, int segmentBytes, long tailBytesMax, LogState state)
             throws IOException {
         // Use a small write buffer, because allocating the production size would take longer than the rest of a test.
-        LogStorage storage =
-                new LogStorage(new OpenFiles(seen, 16), ByteBuffer.allocate(700), new TailCache(tailBytesMax), new AtomicReference<>());
+        LogStorage storage = new LogStorage(
+                new OpenFiles(seen, 16),
+                ByteBuffer.allocate(700),
+                new TailCache(tailBytesMax),
+                new AtomicReference<>());
         return new LogFixture(disk, storage, SegmentLog.open(storage, DIRECTORY, segmentBytes, state));
     }
 

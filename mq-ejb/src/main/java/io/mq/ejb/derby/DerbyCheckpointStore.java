@@ -1,8 +1,7 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.broker.recover.Readers;
-import java.util.Optional;
 import io.mq.core.broker.Inspection;
+import io.mq.core.broker.recover.Readers;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
@@ -27,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
@@ -159,13 +159,13 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     static StateImage load(Connection connection) throws SQLException {
         StateImage image = loadPosition(connection);
-            int schema = Schema.version(connection);
-            for (CheckpointTable<?, ?> table : TABLES) {
-                if (table.since() <= schema) {
-                    image = table.load(connection, image);
-                }
+        int schema = Schema.version(connection);
+        for (CheckpointTable<?, ?> table : TABLES) {
+            if (table.since() <= schema) {
+                image = table.load(connection, image);
             }
-            return image;
+        }
+        return image;
     }
 
     @Override

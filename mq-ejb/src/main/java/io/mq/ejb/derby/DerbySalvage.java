@@ -25,15 +25,19 @@ final class DerbySalvage {
         }
         Path temporary = Files.createTempDirectory("mq-recover");
         DerbySystem.configure(temporary);
-        // DerbyDatabase.open() would refuse the whole database because of one bad page. Derby verifies each page it reads.
-        try (DerbyDatabase copy = new DerbyDatabase(DerbyInspection.copy(database, temporary.resolve(database.getFileName())))) {
+        // DerbyDatabase.open() would refuse the whole database because of one bad page. Derby verifies each page it
+        // reads.
+        try (DerbyDatabase copy =
+                new DerbyDatabase(DerbyInspection.copy(database, temporary.resolve(database.getFileName())))) {
             int schema = query(copy, directory, connection -> Schema.upgrade(connection, Schema.OLDEST));
             Set<StateTable<?, ?>> unreadable = new LinkedHashSet<>();
             StateImage image = query(copy, directory, DerbyCheckpointStore::loadPosition);
             for (CheckpointTable<?, ?> table : DerbyCheckpointStore.TABLES) {
                 StateImage before = image;
                 try {
-                    image = table.since() > schema ? before : query(copy, directory, connection -> table.load(connection, before));
+                    image = table.since() > schema
+                            ? before
+                            : query(copy, directory, connection -> table.load(connection, before));
                 } catch (CorruptFileException e) {
                     unreadable.add(table.table());
                 }
@@ -44,7 +48,8 @@ final class DerbySalvage {
         }
     }
 
-    private static <T> T query(DerbyDatabase database, Path directory, DerbyDatabase.Transaction<T> work) throws IOException {
+    private static <T> T query(DerbyDatabase database, Path directory, DerbyDatabase.Transaction<T> work)
+            throws IOException {
         try {
             return database.transact(work);
         } catch (StartupException newerSchema) {

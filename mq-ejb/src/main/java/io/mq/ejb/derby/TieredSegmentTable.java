@@ -1,11 +1,11 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.message.TieredSegment;
-import java.util.List;
-import java.util.Map;
 import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.state.Logs;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 
 /** Stores which segments are in the object store. */
 final class TieredSegmentTable extends CheckpointTable<Place, TieredSegment> {

@@ -26,14 +26,22 @@ final class BackupMetricSnapshots {
                 gauge(
                         "mq_snapshot_age_seconds",
                         "Time since the last complete snapshot began; NaN if there is none.",
-                        status.lastTime().map(time -> Duration.between(time, now).toMillis() / 1000.0).orElse(Double.NaN)),
+                        status.lastTime()
+                                .map(time -> Duration.between(time, now).toMillis() / 1000.0)
+                                .orElse(Double.NaN)),
                 gauge(
                         "mq_snapshot_interval_seconds",
                         "Time between scheduled snapshots; 0 without a schedule.",
                         status.config().interval().orElse(Duration.ZERO).toMillis() / 1000.0),
-                gauge("mq_snapshot_damaged_objects", "Objects of the last snapshot that this node found missing or damaged.", status.damagedObjects()),
+                gauge(
+                        "mq_snapshot_damaged_objects",
+                        "Objects of the last snapshot that this node found missing or damaged.",
+                        status.damagedObjects()),
                 gauge("mq_snapshot_running", "1 while this node takes a snapshot.", isRunning ? 1 : 0),
                 counter("mq_snapshot_failures", "Snapshots that failed on this node.", status.failures()),
-                counter("mq_snapshot_uploaded_bytes", "Bytes that this node uploaded for snapshots.", status.uploadedBytes()));
+                counter(
+                        "mq_snapshot_uploaded_bytes",
+                        "Bytes that this node uploaded for snapshots.",
+                        status.uploadedBytes()));
     }
 }

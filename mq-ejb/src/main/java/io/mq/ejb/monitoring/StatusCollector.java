@@ -1,6 +1,5 @@
 package io.mq.ejb.monitoring;
 
-import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
@@ -8,6 +7,7 @@ import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.broker.metrics.TopicCounters;
+import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
@@ -104,13 +104,22 @@ final class StatusCollector implements MultiCollector {
 
     private static void addTier(List<MetricSnapshot> all, TierStatus tier) {
         all.add(gauge("mq_tier_bytes", "Bytes of segments in tiered storage.", (double) tier.bytes()));
-        all.add(gauge("mq_tier_pending_bytes", "Bytes of complete segments that await their upload.", (double) tier.pendingBytes()));
+        all.add(gauge("mq_tier_pending_bytes", "Bytes of complete segments that await their upload.", (double)
+                tier.pendingBytes()));
         all.add(gauge("mq_tier_cache_bytes", "Disk space used by downloaded segments.", (double) tier.cacheBytes()));
-        all.add(gauge("mq_tier_waiting_downloads", "Segments whose download has not started.", tier.waitingDownloads()));
-        all.add(gauge("mq_tier_missing_objects", "Tiered segments that the store's last listing lacked.", tier.missingObjects()));
+        all.add(gauge(
+                "mq_tier_waiting_downloads", "Segments whose download has not started.", tier.waitingDownloads()));
+        all.add(gauge(
+                "mq_tier_missing_objects",
+                "Tiered segments that the store's last listing lacked.",
+                tier.missingObjects()));
         all.add(gauge("mq_tier_failing", "1 while tiered storage has a health problem.", tier.isFailing() ? 1 : 0));
-        all.add(counter("mq_tier_uploaded_bytes", "Bytes of segments that this node has uploaded.", tier.uploadedBytes()));
-        all.add(counter("mq_tier_downloaded_bytes", "Bytes of segments that this node has downloaded.", tier.downloadedBytes()));
+        all.add(counter(
+                "mq_tier_uploaded_bytes", "Bytes of segments that this node has uploaded.", tier.uploadedBytes()));
+        all.add(counter(
+                "mq_tier_downloaded_bytes",
+                "Bytes of segments that this node has downloaded.",
+                tier.downloadedBytes()));
     }
 
     private void addMemory(List<MetricSnapshot> all) {

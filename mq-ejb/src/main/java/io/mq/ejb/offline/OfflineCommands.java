@@ -1,8 +1,8 @@
 package io.mq.ejb.offline;
 
+import io.mq.core.broker.offline.OfflineContext;
 import io.mq.core.broker.offline.SnapshotRestore;
 import io.mq.core.broker.offline.StoredSnapshots;
-import io.mq.core.broker.offline.OfflineContext;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.nio.file.Path;
 import java.util.Map;
@@ -33,7 +33,9 @@ public final class OfflineCommands {
         return switch (command) {
             case "list" -> StoredSnapshots.task(StoredSnapshots::list);
             case "verify" -> StoredSnapshots.task(snapshots -> snapshots.verify(id, isDeep));
-            case "restore" -> StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, id, SnapshotRestore.Mode.valueOf(options.get("mode")), options.get("settings")));
+            case "restore" ->
+                StoredSnapshots.task(snapshots -> SnapshotRestore.run(
+                        snapshots, id, SnapshotRestore.Mode.valueOf(options.get("mode")), options.get("settings")));
             case "recover" -> new RecoverTask(options);
             default -> throw new IllegalArgumentException("unknown command " + command);
         };

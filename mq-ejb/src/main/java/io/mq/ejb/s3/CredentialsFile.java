@@ -23,7 +23,10 @@ final class CredentialsFile {
         try (InputStream in = Files.newInputStream(file)) {
             text = ConfigText.decode(in.readNBytes(BYTES_MAX));
         } catch (IOException e) {
-            throw invalid(file, "cannot be read (%s); check its path and permissions".formatted(e.getClass().getSimpleName()));
+            throw invalid(
+                    file,
+                    "cannot be read (%s); check its path and permissions"
+                            .formatted(e.getClass().getSimpleName()));
         }
         Keys keys = new Keys(
                 value(file, text, "aws_access_key_id"),

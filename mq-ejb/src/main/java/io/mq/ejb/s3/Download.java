@@ -26,7 +26,10 @@ final class Download extends InputStream {
     private long remainingBytes;
     private int resumes;
 
-    Download(ResponseInputStream<GetObjectResponse> body, Request request, Function<Exception, ObjectStoreException> failure) {
+    Download(
+            ResponseInputStream<GetObjectResponse> body,
+            Request request,
+            Function<Exception, ObjectStoreException> failure) {
         this.body = body;
         this.request = request;
         this.failure = failure;
@@ -58,7 +61,8 @@ final class Download extends InputStream {
         body.abort();
         ResponseInputStream<GetObjectResponse> rest = request.send("bytes=" + position + "-");
         // The server may have ignored the range, or the object may have been replaced.
-        if (!Objects.equals(rest.response().contentLength(), remainingBytes) || !Objects.equals(rest.response().eTag(), body.response().eTag())) {
+        if (!Objects.equals(rest.response().contentLength(), remainingBytes)
+                || !Objects.equals(rest.response().eTag(), body.response().eTag())) {
             rest.abort();
             return false;
         }

@@ -96,8 +96,8 @@ final class S3Connection implements Closeable {
                 // Many S3-compatible servers reject the SDK's default checksums. Objects have their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .overrideConfiguration(options -> options
-                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .overrideConfiguration(
+                        options -> options.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
                                 .build()))
                 .build();
@@ -118,7 +118,9 @@ final class S3Connection implements Closeable {
                 .socketTimeout(config.timeout())
                 .maxConnections(CONNECTIONS_MAX)
                 .tlsKeyManagersProvider(TlsKeyManagersProvider.noneProvider())
-                .proxyConfiguration(ProxyConfiguration.builder().useEnvironmentVariableValues(false).build())
+                .proxyConfiguration(ProxyConfiguration.builder()
+                        .useEnvironmentVariableValues(false)
+                        .build())
                 .tlsTrustManagersProvider(() -> trust)
                 .build();
     }
@@ -128,11 +130,13 @@ final class S3Connection implements Closeable {
         Path file = config.caFile().orElse(Path.of(System.getProperty("java.home"), "lib", "security", "cacerts"));
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(config.caFile().isPresent() ? readPem(file) : KeyStore.getInstance(file.toFile(), (char[]) null));
+            factory.init(
+                    config.caFile().isPresent() ? readPem(file) : KeyStore.getInstance(file.toFile(), (char[]) null));
             return factory.getTrustManagers();
         } catch (IOException | GeneralSecurityException e) {
             throw new ObjectStoreException(
-                    "cannot read the CA certificates in %s (%s); set mq.store.ca-file to a PEM file".formatted(file, e));
+                    "cannot read the CA certificates in %s (%s); set mq.store.ca-file to a PEM file"
+                            .formatted(file, e));
         }
     }
 
@@ -140,7 +144,8 @@ final class S3Connection implements Closeable {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(file)) {
-            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                 store.setCertificateEntry("authority-" + store.size(), certificate);
             }
         }

@@ -1,15 +1,14 @@
 package io.mq.ejb.s3;
 
-import io.mq.core.objectstore.ObjectStore.Content;
-import java.util.Locale;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectKeys;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.ObjectStore.Content;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.S3Config;
 import java.io.IOException;
-import software.amazon.awssdk.utils.Md5Utils;
 import java.io.InputStream;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -17,6 +16,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** Stores objects in an S3 bucket. Each upload is a single request, so a failed upload leaves no parts behind. */
 final class S3ObjectStore implements ObjectStore {
@@ -43,7 +43,11 @@ final class S3ObjectStore implements ObjectStore {
         String md5 = needsMd5 ? md5(content) : null;
         Upload upload = new Upload(key, bytes, content);
         try (upload) {
-            call("write", key, s3 -> s3.putObject(put -> put.bucket(config.bucket()).key(name).contentMD5(md5), upload.body()));
+            call(
+                    "write",
+                    key,
+                    s3 -> s3.putObject(
+                            put -> put.bucket(config.bucket()).key(name).contentMD5(md5), upload.body()));
         } catch (ObjectStoreException e) {
             upload.rethrowFailure();
             if (md5 != null || !e.getMessage().toLowerCase(Locale.ROOT).contains("content-md5")) {
@@ -63,7 +67,10 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public InputStream get(String key) throws IOException {
         String name = name(key);
-        Download.Request request = range -> call("read", key, s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name).range(range)));
+        Download.Request request = range -> call(
+                "read",
+                key,
+                s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name).range(range)));
         return new Download(request.send(null), request, e -> failure("read", key, e));
     }
 
@@ -83,8 +90,12 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     private ListObjectsV2Response page(String prefix, String token) throws ObjectStoreException {
-        ListObjectsV2Response page = call("list", prefix + "*", s3 -> s3.listObjectsV2(list ->
-                list.bucket(config.bucket()).prefix(config.prefix() + prefix).continuationToken(token)));
+        ListObjectsV2Response page = call(
+                "list",
+                prefix + "*",
+                s3 -> s3.listObjectsV2(list -> list.bucket(config.bucket())
+                        .prefix(config.prefix() + prefix)
+                        .continuationToken(token)));
         String next = page.nextContinuationToken();
         // The SDK parses any XML, such as a web page, as an empty listing.
         if (page.isTruncated() == null || (page.isTruncated() && (next == null || next.equals(token)))) {
@@ -98,10 +109,12 @@ final class S3ObjectStore implements ObjectStore {
         String source = name(sourceKey);
         String target = name(targetKey);
         try {
-            connection.client().copyObject(copy -> copy.sourceBucket(config.bucket())
-                    .sourceKey(source)
-                    .destinationBucket(config.bucket())
-                    .destinationKey(target));
+            connection
+                    .client()
+                    .copyObject(copy -> copy.sourceBucket(config.bucket())
+                            .sourceKey(source)
+                            .destinationBucket(config.bucket())
+                            .destinationKey(target));
         } catch (RuntimeException e) {
             // SeaweedFS reports a missing source as a bad request.
             if (e instanceof S3Exception refusal && refusal.statusCode() == 400) {
@@ -115,7 +128,11 @@ final class S3ObjectStore implements ObjectStore {
     public void delete(String key) throws IOException {
         String name = name(key);
         try {
-            call("delete", key, s3 -> s3.deleteObject(delete -> delete.bucket(config.bucket()).key(name)));
+            call(
+                    "delete",
+                    key,
+                    s3 -> s3.deleteObject(
+                            delete -> delete.bucket(config.bucket()).key(name)));
         } catch (NoSuchObjectException e) {
             // Unlike AWS, some servers report that the object is already gone.
         }
@@ -146,7 +163,10 @@ final class S3ObjectStore implements ObjectStore {
                 return new NoSuchObjectException(this, key);
             }
             problem = "HTTP %d %s %s"
-                    .formatted(refusal.statusCode(), code, Objects.toString(refusal.awsErrorDetails().errorMessage(), ""))
+                    .formatted(
+                            refusal.statusCode(),
+                            code,
+                            Objects.toString(refusal.awsErrorDetails().errorMessage(), ""))
                     .replaceFirst("[. ]+$", "");
             advice = advice(refusal.statusCode(), code);
         }

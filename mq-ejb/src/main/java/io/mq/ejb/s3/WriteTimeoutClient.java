@@ -85,7 +85,8 @@ final class WriteTimeoutClient implements SdkHttpClient {
         @Override
         public HttpExecuteResponse call() throws IOException {
             long periodNanos = timeout.toNanos() / CHECKS_PER_TIMEOUT;
-            Future<?> checks = timer.scheduleWithFixedDelay(this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+            Future<?> checks =
+                    timer.scheduleWithFixedDelay(this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
             running.add(this);
             try {
                 return request.call();

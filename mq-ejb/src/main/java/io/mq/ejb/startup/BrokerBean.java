@@ -1,6 +1,5 @@
 package io.mq.ejb.startup;
 
-import io.mq.core.broker.offline.SignInGuard;
 import io.mq.cluster.jgroups.JGroupsPeers;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterIdentity;
@@ -10,6 +9,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.Exposure;
+import io.mq.core.broker.offline.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;

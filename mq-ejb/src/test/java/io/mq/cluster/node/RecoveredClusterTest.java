@@ -1,5 +1,10 @@
 package io.mq.cluster.node;
 
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.offline.OfflineContext;
@@ -27,15 +32,11 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.cluster.node.LocalCluster.SOON;
-import static org.awaitility.Awaitility.await;
-import io.mq.batch.Record;
-import org.junit.jupiter.api.BeforeAll;
 
 /** Recovers copies of a cluster node whose messages are only in its Raft logs and segments, not in a checkpoint. */
 @Tag("slow")
@@ -70,10 +71,25 @@ class RecoveredClusterTest {
             cluster.start("n2", old.resolve("n2"));
             await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
             Broker broker = cluster.node("n1").broker();
-            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> broker.topics().create("orders", SHARDS, TopicConfig.DEFAULTS).join());
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> broker.topics()
+                            .create("orders", SHARDS, TopicConfig.DEFAULTS)
+                            .join());
             for (int size : SIZES) {
-                IntStream.range(0, SHARDS).forEach(partition -> await().atMost(SOON).ignoreExceptions().untilAsserted(() -> cluster.node(cluster.leaderId((1 + partition) % SHARDS)).broker().publisher()
-                        .publish(new PublishRequest("orders", OptionalInt.of(partition), new Record(Optional.empty(), ByteBuffer.allocate(size), List.of()), false, Optional.empty())).join()));
+                IntStream.range(0, SHARDS)
+                        .forEach(partition -> await().atMost(SOON)
+                                .ignoreExceptions()
+                                .untilAsserted(() -> cluster.node(cluster.leaderId((1 + partition) % SHARDS))
+                                        .broker()
+                                        .publisher()
+                                        .publish(new PublishRequest(
+                                                "orders",
+                                                OptionalInt.of(partition),
+                                                new Record(Optional.empty(), ByteBuffer.allocate(size), List.of()),
+                                                false,
+                                                Optional.empty()))
+                                        .join()));
             }
             assertMessages(broker);
             copy(old.resolve("n1"), old.resolve("survivor"));
@@ -89,10 +105,26 @@ class RecoveredClusterTest {
     }
 
     private static void assertMessages(Broker broker) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> IntStream.range(0, SHARDS).forEach(partition -> assertThat(
-                        LongStream.range(0, broker.topics().describe("orders").partitions().get(partition).end())
-                                .mapToObj(offset -> broker.reader().fetch("orders", partition, offset, 1, 8 << 20, Duration.ZERO).join().messages().get(0).record().payload().remaining()).distinct())
-                .isEqualTo(SIZES)));
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> IntStream.range(0, SHARDS)
+                        .forEach(partition -> assertThat(LongStream.range(
+                                                0,
+                                                broker.topics()
+                                                        .describe("orders")
+                                                        .partitions()
+                                                        .get(partition)
+                                                        .end())
+                                        .mapToObj(offset -> broker.reader()
+                                                .fetch("orders", partition, offset, 1, 8 << 20, Duration.ZERO)
+                                                .join()
+                                                .messages()
+                                                .get(0)
+                                                .record()
+                                                .payload()
+                                                .remaining())
+                                        .distinct())
+                                .isEqualTo(SIZES)));
     }
 
     @BeforeEach
@@ -109,7 +141,14 @@ class RecoveredClusterTest {
         Map<String, String> settings = Map.of("mq.data-dir", root.toString());
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        new RecoverTask(Map.of(isDryRun ? "dry-run" : "yes", "true")).run(new OfflineContext(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))), BrokerPlatform.real(BrokerListener.NONE), TemplateCheckpointStore::new, out, out, path -> {}));
+        new RecoverTask(Map.of(isDryRun ? "dry-run" : "yes", "true"))
+                .run(new OfflineContext(
+                        Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))),
+                        BrokerPlatform.real(BrokerListener.NONE),
+                        TemplateCheckpointStore::new,
+                        out,
+                        out,
+                        path -> {}));
         return printed.toString(StandardCharsets.UTF_8);
     }
 
@@ -127,19 +166,31 @@ class RecoveredClusterTest {
 
     @Test
     void segmentsMakeUpForLostEntryContents() throws IOException {
-        assertThat(recoverWithout(true, "raft/payloads/0", "raft/large/1")).contains("Shard 0: the content of Raft entry", "Shard 1: the content of Raft entry").doesNotContain("fails at", "new messages get");
+        assertThat(recoverWithout(true, "raft/payloads/0", "raft/large/1"))
+                .contains("Shard 0: the content of Raft entry", "Shard 1: the content of Raft entry")
+                .doesNotContain("fails at", "new messages get");
     }
 
     @Test
     void topicThatOnlyAnotherShardKnowsIsKept() throws IOException {
-        String id = PropertiesFile.read(new NioDisk(), root.resolve("cluster.properties")).getProperty("cluster");
+        String id = PropertiesFile.read(new NioDisk(), root.resolve("cluster.properties"))
+                .getProperty("cluster");
         String catalogLog = "raft/shards/" + UUID.nameUUIDFromBytes((id + "/0").getBytes(StandardCharsets.UTF_8));
 
-        assertThat(recoverWithout(false, catalogLog, "checkpoint")).contains("Topic 'orders' is missing from the catalog");
+        assertThat(recoverWithout(false, catalogLog, "checkpoint"))
+                .contains("Topic 'orders' is missing from the catalog");
 
         try (LocalCluster cluster = cluster()) {
             cluster.start("n1", root);
-            await().atMost(SOON).ignoreExceptions().until(() -> !cluster.node("n1").broker().reader().fetch("orders", 0, 3, 1, 8 << 20, Duration.ZERO).join().messages().isEmpty());
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> !cluster.node("n1")
+                            .broker()
+                            .reader()
+                            .fetch("orders", 0, 3, 1, 8 << 20, Duration.ZERO)
+                            .join()
+                            .messages()
+                            .isEmpty());
         }
     }
 }

@@ -1,13 +1,21 @@
 package io.mq.cluster.node;
 
-import io.mq.core.command.FeatureLevels;
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
 import io.mq.core.backup.SnapshotJob;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.offline.OfflineContext;
 import io.mq.core.broker.offline.SnapshotRestore;
 import io.mq.core.broker.offline.StoredSnapshots;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.Configuration;
+import io.mq.core.message.TopicConfig;
 import io.mq.ejb.derby.TemplateCheckpointStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,14 +34,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static io.mq.cluster.node.LocalCluster.SOON;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.batch.Record;
-import io.mq.core.broker.Broker;
-import io.mq.core.broker.publish.PublishRequest;
-import io.mq.core.message.TopicConfig;
 
 /** Restores a snapshot of several shards, and grows the result into a cluster. */
 @Tag("slow")
@@ -60,10 +60,15 @@ class RestoredClusterTest {
             for (String nodeId : NODES) {
                 Broker broker = cluster.node(nodeId).broker();
                 await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isMember);
-                await().atMost(SOON).ignoreExceptions().untilAsserted(() -> IntStream.range(0, SHARDS).forEach(partition -> assertThat(
-                                broker.reader().fetch("orders", partition, 0, 10, 1000, Duration.ZERO).join().messages())
-                        .extracting(message -> message.offset())
-                        .startsWith(0L, 1L)));
+                await().atMost(SOON)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> IntStream.range(0, SHARDS)
+                                .forEach(partition -> assertThat(broker.reader()
+                                                .fetch("orders", partition, 0, 10, 1000, Duration.ZERO)
+                                                .join()
+                                                .messages())
+                                        .extracting(message -> message.offset())
+                                        .startsWith(0L, 1L)));
                 assertThat(broker.retentionHold().warning()).isPresent();
             }
 
@@ -81,12 +86,16 @@ class RestoredClusterTest {
             cluster.start("old", directory.resolve("old"));
             Broker broker = cluster.node("old").broker();
             await().atMost(SOON).until(() -> broker.status().featureLevel() == FeatureLevels.NEWEST);
-            TopicConfig expiring = new TopicConfig(Optional.of(Duration.ofMillis(1)), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
+            TopicConfig expiring = new TopicConfig(
+                    Optional.of(Duration.ofMillis(1)), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
             retry(() -> broker.topics().create("orders", SHARDS, expiring));
             publishToEachShard(broker);
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 String job = broker.snapshots().create(false).id();
-                await().atMost(SOON).until(() -> broker.snapshots().job(job).state(), Set.of(SnapshotJob.State.SUCCEEDED, SnapshotJob.State.FAILED)::contains);
+                await().atMost(SOON)
+                        .until(
+                                () -> broker.snapshots().job(job).state(),
+                                Set.of(SnapshotJob.State.SUCCEEDED, SnapshotJob.State.FAILED)::contains);
                 return broker.snapshots().job(job).error().isEmpty();
             });
         }
@@ -101,12 +110,16 @@ class RestoredClusterTest {
                 System.out,
                 System.out,
                 path -> {});
-        StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, "", SnapshotRestore.Mode.VERIFIED, "")).run(context);
+        StoredSnapshots.task(snapshots -> SnapshotRestore.run(snapshots, "", SnapshotRestore.Mode.VERIFIED, ""))
+                .run(context);
     }
 
     private static void publishToEachShard(Broker broker) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
-        IntStream.range(0, SHARDS).forEach(partition -> retry(() -> broker.publisher().publish(new PublishRequest("orders", OptionalInt.of(partition), record, false, Optional.empty()))));
+        IntStream.range(0, SHARDS)
+                .forEach(partition -> retry(() -> broker.publisher()
+                        .publish(new PublishRequest(
+                                "orders", OptionalInt.of(partition), record, false, Optional.empty()))));
     }
 
     private static void retry(Supplier<CompletableFuture<?>> call) {

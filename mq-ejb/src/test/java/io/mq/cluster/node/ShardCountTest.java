@@ -30,7 +30,8 @@ class ShardCountTest {
             }
             assertThat(ShardCount.findLocally(directory, UNSET)).isEmpty();
 
-            Files.createFile(Files.createDirectories(directory.shard(0).journal()).resolve("file"));
+            Files.createFile(
+                    Files.createDirectories(directory.shard(0).journal()).resolve("file"));
             assertThat(ShardCount.findLocally(directory, UNSET)).hasValue(1);
             assertThat(ShardCount.findLocally(directory, OptionalInt.of(4))).hasValue(4);
 
@@ -51,8 +52,9 @@ class ShardCountTest {
             cluster.setShards(OptionalInt.of(1));
             cluster.start("n2", root.resolve("n2"));
             await().atMost(LocalCluster.SOON)
-                    .untilAsserted(() -> assertThat(cluster.node("n2").clusterNode().problems())
-                            .anyMatch(problem -> problem.contains("node n1 has mq.cluster.shards=2")));
+                    .untilAsserted(
+                            () -> assertThat(cluster.node("n2").clusterNode().problems())
+                                    .anyMatch(problem -> problem.contains("node n1 has mq.cluster.shards=2")));
             cluster.stop("n2");
 
             cluster.setShards(UNSET);

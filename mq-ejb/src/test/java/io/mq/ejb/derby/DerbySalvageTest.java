@@ -1,5 +1,8 @@
 package io.mq.ejb.derby;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.broker.recover.Readers;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
@@ -21,8 +24,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("slow")
 class DerbySalvageTest {
@@ -30,12 +31,16 @@ class DerbySalvageTest {
     @Test
     void damagedPageCostsOnlyItsTable(@TempDir Path directory) throws IOException {
         Topic topic = new Topic(1, "unmistakable", 1, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH);
-        StateImage rest = new StateImage(LogPosition.of(7), 2).with(Logs.LOGS, Map.of(topic.partition(0), LogState.NEW));
+        StateImage rest =
+                new StateImage(LogPosition.of(7), 2).with(Logs.LOGS, Map.of(topic.partition(0), LogState.NEW));
         try (CheckpointStore store = new TemplateCheckpointStore(directory)) {
             store.replace(rest.with(Catalog.TOPICS, Map.of(1, topic)));
         }
         for (Path file : new NioDisk().list(directory.resolve("derby/seg0"))) {
-            Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replace("unmistakable", "UNMISTAKABLE"), StandardCharsets.ISO_8859_1);
+            Files.writeString(
+                    file,
+                    Files.readString(file, StandardCharsets.ISO_8859_1).replace("unmistakable", "UNMISTAKABLE"),
+                    StandardCharsets.ISO_8859_1);
         }
 
         assertThat(DerbySalvage.read(directory)).contains(new Readers.Checkpoint(rest, Set.of(Catalog.TOPICS)));

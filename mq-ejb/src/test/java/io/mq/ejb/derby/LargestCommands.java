@@ -1,11 +1,5 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.message.TieredSegment;
-import io.mq.core.command.ResumeRetentionCommand;
-import io.mq.core.command.BeginStoreEpochCommand;
-import io.mq.core.command.CommitSnapshotCommand;
-import io.mq.core.command.CutCommand;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -19,6 +13,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.TopicCreator;
 import io.mq.core.access.User;
 import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.AdoptProducerCommand;
 import io.mq.core.command.AdvanceLogStartCommand;
@@ -26,11 +21,14 @@ import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.CutCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
@@ -50,6 +48,7 @@ import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.ResumeRetentionCommand;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SettleCommand;
@@ -72,6 +71,7 @@ import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.SideLogKind;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
@@ -362,7 +362,14 @@ final class LargestCommands {
                 new AddTopicKeyCommand(key),
                 // Enabling encryption has completed the partition's first segment.
                 new AddTieredSegmentCommand(new TieredSegment(
-                        PARTITION, 0, MESSAGES, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, true, Integer.MIN_VALUE)),
+                        PARTITION,
+                        0,
+                        MESSAGES,
+                        Integer.MAX_VALUE,
+                        Long.MAX_VALUE,
+                        Long.MAX_VALUE,
+                        true,
+                        Integer.MIN_VALUE)),
                 new AppendCommand(PARTITION, EncryptedBatch.encrypt(batch(MESSAGES), 1, 0, key.id(), none)));
     }
 }

@@ -1,13 +1,11 @@
 package io.mq.grpc.service;
 
-import io.mq.core.session.Session;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.access.Permission;
 import io.mq.core.broker.Broker;
 import io.mq.core.session.AccessAdministration;
+import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.AccessMessages;
 import io.mq.grpc.wire.ClusterMessages;
@@ -61,6 +59,8 @@ import io.mq.proto.WatchLeaderRequest;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Implements the gRPC service for operators: cluster administration and access control. */
 public final class AdminService extends AdminServiceImplBase {
@@ -139,7 +139,9 @@ public final class AdminService extends AdminServiceImplBase {
             Function<Session, CompletableFuture<io.mq.core.cluster.ClusterDescription>> operation) {
         responses.send(caller, () -> {
             Session session = auth.currentSession();
-            return operation.apply(session).thenApplyAsync(cluster -> ClusterMessages.toProto(cluster, session.historyId()), responses.loop());
+            return operation
+                    .apply(session)
+                    .thenApplyAsync(cluster -> ClusterMessages.toProto(cluster, session.historyId()), responses.loop());
         });
     }
 

@@ -1,10 +1,10 @@
 package io.mq.grpc.wire;
 
-import java.util.Optional;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.proto.ClusterNode;
 import io.mq.proto.ClusterShard;
 import io.mq.proto.ShardReplica;
+import java.util.Optional;
 
 /** Converts cluster descriptions to protobuf messages. */
 public final class ClusterMessages {

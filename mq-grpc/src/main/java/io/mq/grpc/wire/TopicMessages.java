@@ -28,7 +28,10 @@ public final class TopicMessages {
                         config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty(),
                         config.getRemoveLocalRetention()
                                 ? Optional.of(TopicConfig.FOREVER)
-                                : Times.optional("config.local_retention", config.hasLocalRetention(), config.getLocalRetention())));
+                                : Times.optional(
+                                        "config.local_retention",
+                                        config.hasLocalRetention(),
+                                        config.getLocalRetention())));
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {

@@ -1,18 +1,18 @@
 package io.mq.system.chaos;
 
+import io.mq.proto.TopicConfig;
 import io.mq.system.chaos.disaster.DisasterOptions;
 import io.mq.system.chaos.disaster.DisasterReport;
 import io.mq.system.chaos.disaster.DisasterRun;
-import io.mq.proto.TopicConfig;
-import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
-import io.mq.testkit.process.TestStore;
+import io.mq.system.chaos.workload.Calls;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
 import io.mq.testkit.cluster.Network;
+import io.mq.testkit.process.TestStore;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -133,7 +133,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--store",
             paramLabel = "KIND",
-            description = "With --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
+            description =
+                    "With --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
     private TestStore.Kind store;
 
     @Option(names = "--tiered", description = "With --disaster or --heavy: give topics a local retention of 1 s.")
@@ -195,7 +196,8 @@ public final class ChaosCommand implements Callable<Integer> {
         PrintStream progress = isJsonWanted ? System.err : System.out;
         int status;
         if (disaster != null || store != null || isTiered) {
-            try (TestStore opened = TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
+            try (TestStore opened =
+                    TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
                 status = disaster == null
                         ? runHeavy(workingDirectory, opened.settings(), chosenSeed, progress)
                         : runDisaster(workingDirectory, opened.settings(), chosenSeed, progress);
@@ -221,7 +223,8 @@ public final class ChaosCommand implements Callable<Integer> {
             for (String option :
                     List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw bad((heavy == null ? "--disaster" : "--heavy") + " has its own clients and faults; omit " + option);
+                    throw bad((heavy == null ? "--disaster" : "--heavy") + " has its own clients and faults; omit "
+                            + option);
                 }
             }
         } else if (store != null || isTiered) {
@@ -282,22 +285,32 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private TopicConfig topicDefaults() {
-        return isTiered ? TopicConfig.newBuilder().setLocalRetention(Calls.millis(1000)).build() : TopicConfig.getDefaultInstance();
+        return isTiered
+                ? TopicConfig.newBuilder().setLocalRetention(Calls.millis(1000)).build()
+                : TopicConfig.getDefaultInstance();
     }
 
-    private int runDisaster(Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress) throws Exception {
-        progress.printf("mq chaos --disaster: %d rounds on %d node(s), seed %d, in %s%n", rounds, nodes, chosenSeed, workingDirectory);
+    private int runDisaster(
+            Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
+            throws Exception {
+        progress.printf(
+                "mq chaos --disaster: %d rounds on %d node(s), seed %d, in %s%n",
+                rounds, nodes, chosenSeed, workingDirectory);
         DisasterReport report = new DisasterRun(disaster, nodes, shards, chosenSeed, progress)
                 .run(workingDirectory, allSettings(storeSettings), topicDefaults(), rounds);
         System.out.println(isJsonWanted ? report.toJson() : report.toText());
         return report.isGood() ? 0 : 1;
     }
 
-    private int runHeavy(Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress) throws Exception {
+    private int runHeavy(
+            Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
+            throws Exception {
         progress.printf(
                 "mq chaos --heavy: %d rounds on %d node(s), seed %d, in %s%n",
                 rounds, nodes, chosenSeed, workingDirectory);
-        HeavyReport report = new HeavyRun(heavy, workingDirectory, nodes, allSettings(storeSettings), topicDefaults(), progress).run(rounds, chosenSeed);
+        HeavyReport report = new HeavyRun(
+                        heavy, workingDirectory, nodes, allSettings(storeSettings), topicDefaults(), progress)
+                .run(rounds, chosenSeed);
         System.out.println(isJsonWanted ? report.toJson() : report.toText());
         return report.isGood() ? 0 : 1;
     }

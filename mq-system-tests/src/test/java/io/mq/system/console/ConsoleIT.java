@@ -213,7 +213,8 @@ class ConsoleIT {
 
         browser.press("Prune").fill("Snapshots to keep", "0").keys(ENTER).sees("Keep must be");
         browser.fill("Snapshots to keep", "1").keys(ENTER).sees("Prune Succeeded 1 snapshot");
-        Browser.eventually(() -> assertThat(browser.controls()).contains("Verify " + second).doesNotContain("Verify " + first));
+        Browser.eventually(() ->
+                assertThat(browser.controls()).contains("Verify " + second).doesNotContain("Verify " + first));
 
         Files.move(directory.resolve("store").resolve(history), directory.resolve("lost-objects"));
         browser.press("Verify " + second).press("Verify").sees("Verify Failed", "cannot be restored");

@@ -1,6 +1,7 @@
 package io.mq.system.released;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -8,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Recovers a cluster node of a released version with the server jar, and starts a real node on the result. */
 class RecoverIT {
@@ -18,7 +19,14 @@ class RecoverIT {
     private Path work;
 
     private String recover(ServerOptions options, int status, String... more) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElse("java"), "-XX:TieredStopAtLevel=1", "-jar", options.jar().toString(), "recover", "--data-dir", options.dataDirectory().toString()));
+        List<String> words = new ArrayList<>(List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                options.jar().toString(),
+                "recover",
+                "--data-dir",
+                options.dataDirectory().toString()));
         words.addAll(List.of(more));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         process.getOutputStream().close();
@@ -38,7 +46,8 @@ class RecoverIT {
 
         try (ServerProcess server = ServerProcess.start(options)) {
             // The epochs differ, because a recovery fences the producers.
-            assertThat(Promises.read(recorded.resolve("cluster-node.txt")).brokenBy(Contents.read(server))).allMatch(difference -> difference.contains("epoch"));
+            assertThat(Promises.read(recorded.resolve("cluster-node.txt")).brokenBy(Contents.read(server)))
+                    .allMatch(difference -> difference.contains("epoch"));
             assertThat(recover(options, 3, "--dry-run")).contains("in use");
         }
     }

@@ -1,20 +1,20 @@
 package io.mq.system.store;
 
+import io.mq.testkit.process.Ports;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import io.mq.testkit.process.Ports;
-import java.io.IOException;
-import java.io.Writer;
-import java.util.Queue;
 import javax.net.ServerSocketFactory;
 
 /** A TCP proxy on loopback that injects a fault into each of its next connections. */
@@ -41,7 +41,8 @@ final class FaultProxy implements AutoCloseable {
     }
 
     static FaultProxy start(ServerSocketFactory factory, int targetPort) throws IOException {
-        FaultProxy proxy = new FaultProxy(factory.createServerSocket(Ports.free(), 0, InetAddress.getLoopbackAddress()), targetPort);
+        FaultProxy proxy = new FaultProxy(
+                factory.createServerSocket(Ports.free(), 0, InetAddress.getLoopbackAddress()), targetPort);
         spawn(proxy::accept);
         return proxy;
     }
@@ -53,13 +54,15 @@ final class FaultProxy implements AutoCloseable {
     /** Answers requests in the server's place. */
     void respond(int connections, int status, String body) {
         inject(connections, client -> {
-            try (BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
+            try (BufferedReader in =
+                    new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
                 for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
                     answeredHeaders.add(line);
                 }
-                client.getOutputStream().write("HTTP/1.1 %d Injected\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
-                        .formatted(status, body.length(), body)
-                        .getBytes(StandardCharsets.UTF_8));
+                client.getOutputStream()
+                        .write("HTTP/1.1 %d Injected\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+                                .formatted(status, body.length(), body)
+                                .getBytes(StandardCharsets.UTF_8));
                 // Closing with unread input would reset the connection and could discard the response.
                 in.transferTo(Writer.nullWriter());
             }

@@ -1,7 +1,14 @@
 package io.mq.system.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.file.NioDisk;
+import io.mq.core.objectstore.ObjectStoreContract;
 import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.tls.TestAuthority;
+import io.mq.testkit.process.SeaweedFs;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +18,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,17 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.mq.core.objectstore.ObjectStoreContract;
-import io.mq.core.tls.TestAuthority;
-import io.mq.testkit.process.SeaweedFs;
-import java.io.IOException;
-import javax.net.ServerSocketFactory;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Runs the S3 store against SeaweedFS, through a proxy that injects faults. */
 class S3ObjectStoreIT extends ObjectStoreContract {
@@ -52,10 +52,14 @@ class S3ObjectStoreIT extends ObjectStoreContract {
     static void startServer() throws Exception {
         server = SeaweedFs.start(directory.resolve("seaweed"));
         TestAuthority.create(directory);
-        char[] password = Files.readString(directory.resolve("password")).strip().toCharArray();
+        char[] password =
+                Files.readString(directory.resolve("password")).strip().toCharArray();
         KeyStore keys = KeyStore.getInstance(directory.resolve("node.p12").toFile(), password);
-        Files.writeString(directory.resolve("ca.pem"), "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-                .formatted(Base64.getMimeEncoder().encodeToString(keys.getCertificateChain("node")[1].getEncoded())));
+        Files.writeString(
+                directory.resolve("ca.pem"),
+                "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+                        .formatted(Base64.getMimeEncoder()
+                                .encodeToString(keys.getCertificateChain("node")[1].getEncoded())));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(keys, password);
         tls = SSLContext.getInstance("TLS");
@@ -159,14 +163,17 @@ class S3ObjectStoreIT extends ObjectStoreContract {
 
     @Test
     void digestIsSentOnceTheServerDemandsIt() throws IOException {
-        String refusal = "<Error><Code>InvalidRequest</Code><Message>Content-MD5 is required with Object Lock</Message></Error>";
+        String refusal =
+                "<Error><Code>InvalidRequest</Code><Message>Content-MD5 is required with Object Lock</Message></Error>";
         proxy.respond(1, 400, refusal);
         put("a", 100);
         assertThat(get("a")).isEqualTo(content(100));
 
         proxy.respond(1, 400, refusal);
         assertFails(() -> put("b", 100), "Object Lock");
-        assertThat(proxy.answeredHeaders()).filteredOn(header -> header.startsWith("Content-MD5")).hasSize(1);
+        assertThat(proxy.answeredHeaders())
+                .filteredOn(header -> header.startsWith("Content-MD5"))
+                .hasSize(1);
     }
 
     @Test
@@ -206,7 +213,8 @@ class S3ObjectStoreIT extends ObjectStoreContract {
         useTls();
         set("timeout", "1h");
         proxy.stall(3, MIB);
-        FutureTask<Void> upload = new FutureTask<>(() -> assertFails(() -> put("a", LARGE_BYTES), "cannot write"), null);
+        FutureTask<Void> upload =
+                new FutureTask<>(() -> assertFails(() -> put("a", LARGE_BYTES), "cannot write"), null);
         new Thread(upload).start();
         proxy.awaitStall();
 

@@ -36,14 +36,17 @@ class S3SnapshotIT {
                     .with("aws.defaultsMode", "invalid");
             try (ServerProcess node = ServerProcess.start(options)) {
                 send(node, "POST", "snapshots");
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        JsonParser.parseString(send(node, "GET", "snapshots")).getAsJsonObject().getAsJsonArray("snapshots"))
-                        .hasSize(1));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(JsonParser.parseString(send(node, "GET", "snapshots"))
+                                        .getAsJsonObject()
+                                        .getAsJsonArray("snapshots"))
+                                .hasSize(1));
                 assertThat(send(node, "GET", "snapshots/status") + node.errors())
                         .contains("s3://mq-test/node")
                         .doesNotContain(SeaweedFs.SECRET_KEY);
             }
-            try (ServerProcess restore = ServerProcess.launch(options.withArguments("snapshot", "restore", "--data-dir", "restored"))) {
+            try (ServerProcess restore =
+                    ServerProcess.launch(options.withArguments("snapshot", "restore", "--data-dir", "restored"))) {
                 assertThat(restore.awaitExit(TIMEOUT)).as(restore.errors()).contains(0);
             }
         }

@@ -1,7 +1,7 @@
 package io.mq.testkit.cluster;
 
-import com.google.gson.JsonParser;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
 import io.mq.testkit.process.AtExit;
 import io.mq.testkit.process.ClassArchive;
 import io.mq.testkit.process.Login;
@@ -163,7 +163,11 @@ public final class Cluster implements Closeable {
     /** Asks the first node for the leader of the first shard. Fails if there is none. */
     public Node askLeader() throws IOException, InterruptedException {
         JsonElement leader = JsonParser.parseString(nodes.get(0).rest("GET", "cluster", ""))
-                .getAsJsonObject().getAsJsonArray("shards").get(0).getAsJsonObject().get("leader");
+                .getAsJsonObject()
+                .getAsJsonArray("shards")
+                .get(0)
+                .getAsJsonObject()
+                .get("leader");
         return find(Optional.ofNullable(leader).map(JsonElement::getAsString))
                 .orElseThrow(() -> new IOException("the first shard has no leader"));
     }

@@ -1,6 +1,5 @@
 package io.mq.testkit.cluster;
 
-import java.util.ArrayList;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
@@ -15,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,8 @@ public final class Node {
 
     /** Launches {@code mq snapshot restore} as the process of a stopped node, with the node's settings. */
     public void launchRestore(String snapshot, String... more) throws IOException {
-        List<String> command = new ArrayList<>(List.of("snapshot", "restore", "--snapshot", snapshot, "--data-dir", "data", "--node-id", id()));
+        List<String> command = new ArrayList<>(
+                List.of("snapshot", "restore", "--snapshot", snapshot, "--data-dir", "data", "--node-id", id()));
         command.addAll(List.of(more));
         server = ServerProcess.launch(options.offline(command));
     }
@@ -116,8 +117,11 @@ public final class Node {
     public void awaitSuccess(Duration timeout) throws IOException, InterruptedException {
         Optional<Integer> status = server.awaitExit(timeout);
         if (!status.equals(Optional.of(0))) {
-            throw new IOException("the command on %s %s:%n%s".formatted(
-                    id(), status.map(code -> "exited with status " + code).orElse("timed out"), lastLines()));
+            throw new IOException("the command on %s %s:%n%s"
+                    .formatted(
+                            id(),
+                            status.map(code -> "exited with status " + code).orElse("timed out"),
+                            lastLines()));
         }
     }
 
@@ -136,7 +140,8 @@ public final class Node {
                 .build();
         HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
         if (response.statusCode() >= 300) {
-            throw new IOException("%s %s returned %d: %s".formatted(method, path, response.statusCode(), response.body()));
+            throw new IOException(
+                    "%s %s returned %d: %s".formatted(method, path, response.statusCode(), response.body()));
         }
         return response.body();
     }

@@ -1,10 +1,10 @@
 package io.mq.testkit.cluster;
 
+import com.google.gson.Gson;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import com.google.gson.Gson;
-import java.time.Duration;
 
 /** Calls the REST API for snapshots on one node. */
 public record SnapshotClient(Node node) {
@@ -64,7 +64,8 @@ public record SnapshotClient(Node node) {
 
     /** Verifies the given snapshot, or else the newest one. Fails if an object is missing or damaged. */
     public Job verify(Optional<String> id, boolean isDeep) throws IOException, InterruptedException {
-        return await(call("POST", "/verify?deep=" + isDeep + id.map("&snapshot="::concat).orElse(""), Job.class));
+        return await(call(
+                "POST", "/verify?deep=" + isDeep + id.map("&snapshot="::concat).orElse(""), Job.class));
     }
 
     public Job refresh(Job job) throws IOException, InterruptedException {

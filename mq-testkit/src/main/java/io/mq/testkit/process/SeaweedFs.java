@@ -46,8 +46,15 @@ public final class SeaweedFs implements AutoCloseable {
     /** Starts a server that keeps its data and {@code weed.log} in the directory, and waits until it accepts uploads. */
     public static SeaweedFs start(Path directory) throws IOException, InterruptedException {
         Files.writeString(Files.createDirectories(directory).resolve("users.json"), USERS);
-        Map<String, Integer> ports =
-                Map.of("master", Ports.freeInARow(2), "volume", Ports.freeInARow(2), "filer", Ports.freeInARow(2), "s3", Ports.freeInARow(2));
+        Map<String, Integer> ports = Map.of(
+                "master",
+                Ports.freeInARow(2),
+                "volume",
+                Ports.freeInARow(2),
+                "filer",
+                Ports.freeInARow(2),
+                "s3",
+                Ports.freeInARow(2));
         Path log = directory.resolve("weed.log");
         SeaweedFs server = new SeaweedFs(launch(directory, log, ports), ports);
         try {
@@ -95,7 +102,8 @@ public final class SeaweedFs implements AutoCloseable {
         try {
             return builder.start();
         } catch (IOException e) {
-            throw new IOException("cannot run SeaweedFS; put weed on the PATH, or use ./mq test --slow, which installs it", e);
+            throw new IOException(
+                    "cannot run SeaweedFS; put weed on the PATH, or use ./mq test --slow, which installs it", e);
         }
     }
 
@@ -136,16 +144,21 @@ public final class SeaweedFs implements AutoCloseable {
     /** Returns the settings for a store under the given prefix of the bucket. */
     public Map<String, String> settings(String prefix) {
         return Map.of(
-                "mq.store.url", "s3://%s/%s".formatted(BUCKET, prefix),
-                "mq.store.endpoint", endpoint(),
-                "mq.store.access-key", ACCESS_KEY,
-                "mq.store.secret-key", SECRET_KEY);
+                "mq.store.url",
+                "s3://%s/%s".formatted(BUCKET, prefix),
+                "mq.store.endpoint",
+                endpoint(),
+                "mq.store.access-key",
+                ACCESS_KEY,
+                "mq.store.secret-key",
+                SECRET_KEY);
     }
 
     /** Returns the {@link #settings} as options for a server or an offline command. */
     public List<String> options(String prefix) {
         return settings(prefix).entrySet().stream()
-                .map(setting -> "--%s=%s".formatted(setting.getKey().substring("mq.".length()).replace('.', '-'), setting.getValue()))
+                .map(setting -> "--%s=%s"
+                        .formatted(setting.getKey().substring("mq.".length()).replace('.', '-'), setting.getValue()))
                 .toList();
     }
 
@@ -154,6 +167,7 @@ public final class SeaweedFs implements AutoCloseable {
         process.destroyForcibly().onExit().join();
         atExit.close();
         // SeaweedFS has no option to put these sockets in its own directory.
-        ports.forEach((service, port) -> new File("/tmp/seaweedfs-%s-grpc-%d.sock".formatted(service, port + 1)).delete());
+        ports.forEach(
+                (service, port) -> new File("/tmp/seaweedfs-%s-grpc-%d.sock".formatted(service, port + 1)).delete());
     }
 }

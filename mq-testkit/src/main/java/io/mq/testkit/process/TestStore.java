@@ -29,7 +29,11 @@ public record TestStore(Map<String, String> settings, Optional<SeaweedFs> server
     /** Opens a store that keeps its objects in the given directory. */
     public static TestStore open(Kind kind, Path directory) throws IOException, InterruptedException {
         if (kind == Kind.FILE) {
-            return new TestStore(Map.of("mq.store.url", Files.createDirectories(directory).toUri().toString()), Optional.empty());
+            return new TestStore(
+                    Map.of(
+                            "mq.store.url",
+                            Files.createDirectories(directory).toUri().toString()),
+                    Optional.empty());
         }
         SeaweedFs server = SeaweedFs.start(directory);
         return new TestStore(server.settings("mq"), Optional.of(server));

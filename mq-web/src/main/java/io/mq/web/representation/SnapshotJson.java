@@ -1,11 +1,11 @@
 package io.mq.web.representation;
 
-import io.mq.core.config.DurationText;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.backup.SnapshotRepository.Listing;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.broker.backup.SnapshotStatus;
+import io.mq.core.config.DurationText;
 import io.mq.core.objectstore.History;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +25,8 @@ public final class SnapshotJson {
             List<String> unreadable) {
 
         public static SnapshotList of(Listing listing) {
-            return new SnapshotList(listing.snapshots().stream().map(Snapshot::of).toList(), listing.unreadable());
+            return new SnapshotList(
+                    listing.snapshots().stream().map(Snapshot::of).toList(), listing.unreadable());
         }
     }
 
@@ -62,7 +63,9 @@ public final class SnapshotJson {
         }
     }
 
-    @Schema(name = "SnapshotStatus", requiredProperties = {"keep", "jobs"})
+    @Schema(
+            name = "SnapshotStatus",
+            requiredProperties = {"keep", "jobs"})
     public record Status(
             @Schema(description = "Absent if no object store is configured")
             String storeUrl,
@@ -102,8 +105,13 @@ public final class SnapshotJson {
             requiredProperties = {"id", "kind", "state", "startedAt", "doneBytes", "totalBytes", "pruned", "problems"})
     public record Job(
             String id,
-            @Schema(enumeration = {"create", "verify", "prune"}) String kind,
-            @Schema(enumeration = {"queued", "running", "succeeded", "failed"}) String state,
+
+            @Schema(enumeration = {"create", "verify", "prune"})
+            String kind,
+
+            @Schema(enumeration = {"queued", "running", "succeeded", "failed"})
+            String state,
+
             @Schema(format = "date-time") String startedAt,
 
             @Schema(description = "The snapshot that is created or verified, once it is known")
@@ -113,13 +121,18 @@ public final class SnapshotJson {
             long doneBytes,
 
             @Schema(description = "0 while it is unknown") long totalBytes,
-            @Schema(description = "The snapshots that the job has deleted") List<String> pruned,
+
+            @Schema(description = "The snapshots that the job has deleted")
+            List<String> pruned,
 
             @Schema(description = "The first missing or damaged objects or segments that the job has found")
             List<String> problems,
 
-            @Schema(description = "The error reason of a failed job") String reason,
-            @Schema(description = "Why the job failed, and what to do next") String error) {
+            @Schema(description = "The error reason of a failed job")
+            String reason,
+
+            @Schema(description = "Why the job failed, and what to do next")
+            String error) {
 
         public static Job of(SnapshotJob job) {
             return new Job(

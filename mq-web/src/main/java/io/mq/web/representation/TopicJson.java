@@ -48,7 +48,9 @@ public final class TopicJson {
             @Schema(description = "Whether retention keeps messages that a queue group has not settled")
             Boolean keepUnsettled,
 
-            @Schema(description = "Enables tiered storage: how long the nodes keep segments that are in the object store. A duration, or off to remove the setting")
+            @Schema(
+                    description =
+                            "Enables tiered storage: how long the nodes keep segments that are in the object store. A duration, or off to remove the setting")
             String localRetention) {
 
         public static TopicConfig read(TopicSettings config) {
@@ -64,8 +66,10 @@ public final class TopicJson {
                                     ? OptionalInt.empty()
                                     : OptionalInt.of(config.messageBytesMax),
                             Optional.ofNullable(config.validateCompressed))
-                    .withLifetime(
-                            new Lifetime(span("config.ttl", config.ttl), Optional.ofNullable(config.keepUnsettled), Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan)));
+                    .withLifetime(new Lifetime(
+                            span("config.ttl", config.ttl),
+                            Optional.ofNullable(config.keepUnsettled),
+                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan)));
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -78,7 +82,9 @@ public final class TopicJson {
             if (text.equals("0")) {
                 return Duration.ZERO;
             }
-            return text.equals("off") || text.equals(FOREVER) ? TopicConfig.FOREVER : Field.duration("config.localRetention", text);
+            return text.equals("off") || text.equals(FOREVER)
+                    ? TopicConfig.FOREVER
+                    : Field.duration("config.localRetention", text);
         }
 
         private static String shown(Optional<Duration> span) {

@@ -109,7 +109,11 @@ public class NodeResource {
                         uri.getBaseUri().getHost())
                 .orElse(null);
         return new Endpoints(
-                status.nodeId(), status.version(), grpc, tls.forClients().isPresent(), session.historyId().orElse(null));
+                status.nodeId(),
+                status.version(),
+                grpc,
+                tls.forClients().isPresent(),
+                session.historyId().orElse(null));
     }
 
     /**

@@ -93,8 +93,6 @@ public class SnapshotsResource {
 
     private Response accepted(SnapshotJob job) {
         String location = OriginAttribute.get(http).external(uri.getBaseUri().resolve("snapshots/jobs/" + job.id()));
-        return Response.accepted(Job.of(job))
-                .location(URI.create(location))
-                .build();
+        return Response.accepted(Job.of(job)).location(URI.create(location)).build();
     }
 }

@@ -52,7 +52,8 @@ class TopicJsonTest {
         TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "0"));
         TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "off"));
 
-        assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention()).contains(Duration.ZERO);
+        assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
+                .contains(Duration.ZERO);
         assertThat(tiered.with(removal)).isEqualTo(TopicConfig.DEFAULTS);
     }
 }

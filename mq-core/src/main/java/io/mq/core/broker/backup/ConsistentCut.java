@@ -71,10 +71,15 @@ final class ConsistentCut {
      */
     Optional<List<PinnedCheckpoint>> take(long epoch, Duration timeout) throws IOException {
         if (shards.count() == 1) {
-            return Optional.of(List.of(shards.catalog().data().checkpointer().pinNow(shards.catalog().journal())));
+            return Optional.of(List.of(shards.catalog()
+                    .data()
+                    .checkpointer()
+                    .pinNow(shards.catalog().journal())));
         }
-        List<CompletableFuture<PinnedCheckpoint>> checkpoints =
-                Stream.generate(CompletableFuture<PinnedCheckpoint>::new).limit(shards.count()).toList();
+        List<CompletableFuture<PinnedCheckpoint>> checkpoints = Stream.generate(
+                        CompletableFuture<PinnedCheckpoint>::new)
+                .limit(shards.count())
+                .toList();
         attempt = new Attempt(epoch, checkpoints);
         boolean isTaken = false;
         try {
@@ -83,7 +88,10 @@ final class ConsistentCut {
                 shard.data().checkpoint();
             }
             isTaken = isInTime && checkpoints.stream().allMatch(CompletableFuture::isDone);
-            return isTaken ? Optional.of(checkpoints.stream().map(CompletableFuture::join).toList()) : Optional.empty();
+            return isTaken
+                    ? Optional.of(
+                            checkpoints.stream().map(CompletableFuture::join).toList())
+                    : Optional.empty();
         } finally {
             attempt = null;
             if (!isTaken) {
@@ -96,7 +104,8 @@ final class ConsistentCut {
         CutCommand cut = new CutCommand(epoch, timeout.multipliedBy(2));
         long start = nanoClock.getAsLong();
         List<CompletableFuture<Boolean>> results = shards.all().stream()
-                .map(shard -> shard.journal().submit(cut)
+                .map(shard -> shard.journal()
+                        .submit(cut)
                         .exceptionally(failure -> false)
                         .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS))
                 .toList();

@@ -57,7 +57,17 @@ final class JobProgress implements Progress {
 
     synchronized SnapshotJob describe() {
         // Retried uploads count twice, and could exceed the total.
-        return new SnapshotJob(id, kind, state, startedAt, snapshot, Math.min(doneBytes, totalBytes), totalBytes, pruned, List.copyOf(problems), error);
+        return new SnapshotJob(
+                id,
+                kind,
+                state,
+                startedAt,
+                snapshot,
+                Math.min(doneBytes, totalBytes),
+                totalBytes,
+                pruned,
+                List.copyOf(problems),
+                error);
     }
 
     synchronized void start() {

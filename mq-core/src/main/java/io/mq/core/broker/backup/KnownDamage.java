@@ -4,9 +4,9 @@ import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.objectstore.StoredObject;
 import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.Set;
 
 /** The damage that this node has found in its cluster's newest snapshot. It is kept only in memory. Thread-safe. */
 final class KnownDamage {

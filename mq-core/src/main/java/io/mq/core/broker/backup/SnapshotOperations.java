@@ -1,10 +1,5 @@
 package io.mq.core.broker.backup;
 
-import io.mq.core.objectstore.StoredObject;
-import java.util.Collection;
-import java.util.Map;
-import io.mq.core.broker.tier.TierObjects;
-import io.mq.core.message.TieredSegment;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
 import io.mq.core.backup.SnapshotId;
@@ -16,15 +11,18 @@ import io.mq.core.backup.SnapshotVerifier;
 import io.mq.core.backup.StoreEpoch;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.checkpoint.PinnedCheckpoint;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.StoreState;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -33,7 +31,9 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -44,7 +44,8 @@ final class SnapshotOperations {
     private static final Logger LOG = System.getLogger(SnapshotOperations.class.getName());
 
     /** The timeout of each attempt at a cut. Later attempts allow more, so that an overloaded cluster succeeds too. */
-    private static final List<Duration> CUT_TIMEOUTS = Stream.of(1, 1, 2, 4).map(Duration::ofSeconds).toList();
+    private static final List<Duration> CUT_TIMEOUTS =
+            Stream.of(1, 1, 2, 4).map(Duration::ofSeconds).toList();
 
     private final ObjectStore store;
     private final SnapshotRepository repository;
@@ -66,13 +67,18 @@ final class SnapshotOperations {
     /** Begins an epoch, and publishes the last committed snapshot if a crash or a store failure has prevented that. */
     StoreEpoch beginEpoch() throws IOException {
         StoreState state = shards.catalog().state().store();
-        long epoch = shards.catalog().journal().submit(new BeginStoreEpochCommand(History.random(platform.random()).id())).join();
+        long epoch = shards.catalog()
+                .journal()
+                .submit(new BeginStoreEpochCommand(
+                        History.random(platform.random()).id()))
+                .join();
         History history = new History(state.historyId());
         Optional<CommitSnapshotCommand> last = state.lastSnapshot();
         long lastNumber = last.map(CommitSnapshotCommand::number).orElse(0L);
         if (last.isPresent()) {
             try {
-                repository.publish(new SnapshotId(history, lastNumber), last.get().epoch());
+                repository.publish(
+                        new SnapshotId(history, lastNumber), last.get().epoch());
             } catch (NoSuchObjectException e) {
                 // This is the normal case: the manifest has been published, and is no longer staged.
             }
@@ -82,8 +88,9 @@ final class SnapshotOperations {
             throw superseded();
         }
         if (!snapshots.isEmpty() && snapshots.get(0).number() > lastNumber) {
-            throw failed("the store has snapshot %s, which this node does not know, so its data directory is a copy or was rolled back; stop the node and give it its own history with 'mq recover'"
-                    .formatted(snapshots.get(0)));
+            throw failed(
+                    "the store has snapshot %s, which this node does not know, so its data directory is a copy or was rolled back; stop the node and give it its own history with 'mq recover'"
+                            .formatted(snapshots.get(0)));
         }
         return new StoreEpoch(history, epoch, lastNumber, snapshots);
     }
@@ -98,29 +105,37 @@ final class SnapshotOperations {
             Instant time = platform.clock().instant().truncatedTo(ChronoUnit.MILLIS);
             // Keep only the files and not the images, which may be large.
             Optional<List<SnapshotUploader.Source>> sources = cut.take(epoch.epoch(), timeout)
-                    .map(checkpoints -> checkpoints.stream().map(SnapshotOperations::source).toList());
+                    .map(checkpoints ->
+                            checkpoints.stream().map(SnapshotOperations::source).toList());
             if (sources.isPresent()) {
                 commit(upload(uploader, sources.get(), time), epoch, job);
                 return;
             }
         }
-        throw failed("the shards did not reach a common cut in time, because a node is overloaded or its disk is full; check 'mq status' and try again");
+        throw failed(
+                "the shards did not reach a common cut in time, because a node is overloaded or its disk is full; check 'mq status' and try again");
     }
 
     private static SnapshotUploader.Source source(PinnedCheckpoint checkpoint) {
         return new SnapshotUploader.Source(checkpoint.files(), TierObjects.of(checkpoint.state()));
     }
 
-    private Manifest upload(SnapshotUploader uploader, List<SnapshotUploader.Source> sources, Instant time) throws IOException {
+    private Manifest upload(SnapshotUploader uploader, List<SnapshotUploader.Source> sources, Instant time)
+            throws IOException {
         try {
-            Manifest manifest = uploader.upload(sources, time, version, shards.catalog().state().catalog().topics().size());
+            Manifest manifest = uploader.upload(
+                    sources,
+                    time,
+                    version,
+                    shards.catalog().state().catalog().topics().size());
             if (sources.stream().anyMatch(source -> source.files().isReplaced())) {
                 throw failed("this node's replica was replaced during the upload; try again");
             }
             return manifest;
         } catch (NoSuchFileException e) {
-            throw failed("%s was deleted before it was uploaded, which happens when the disk is nearly full; free some space or raise mq.snapshot.bytes-per-second, and try again"
-                    .formatted(e.getFile()));
+            throw failed(
+                    "%s was deleted before it was uploaded, which happens when the disk is nearly full; free some space or raise mq.snapshot.bytes-per-second, and try again"
+                            .formatted(e.getFile()));
         } finally {
             sources.forEach(source -> source.files().close());
         }
@@ -132,21 +147,33 @@ final class SnapshotOperations {
         problems.values().forEach(job::problem);
         // No retry brings back a lost tiered segment, so failing for one would prevent every backup of the other data.
         if (manifest.tiered().filter(problems::containsKey).count() < problems.size()) {
-            throw failed("objects disappeared from the store during the snapshot; check that nothing else changes the store, and try again");
+            throw failed(
+                    "objects disappeared from the store during the snapshot; check that nothing else changes the store, and try again");
         }
         repository.stage(manifest, epoch.epoch());
-        CommitSnapshotCommand commit = new CommitSnapshotCommand(epoch.epoch(), summary.id().number(), summary.time().toEpochMilli());
+        CommitSnapshotCommand commit = new CommitSnapshotCommand(
+                epoch.epoch(), summary.id().number(), summary.time().toEpochMilli());
         if (!shards.catalog().journal().submit(commit).join()) {
             throw superseded();
         }
         damage.verified(manifest, false, problems.keySet(), manifest);
         repository.publish(summary.id(), epoch.epoch());
-        LOG.log(Level.INFO, "Snapshot {0} is complete in {1}: {2} bytes, of which {3} are new", summary.id(), store.url(), summary.bytes(), summary.addedBytes());
+        LOG.log(
+                Level.INFO,
+                "Snapshot {0} is complete in {1}: {2} bytes, of which {3} are new",
+                summary.id(),
+                store.url(),
+                summary.bytes(),
+                summary.addedBytes());
     }
 
     /** Verifies a snapshot, by default the newest one of this cluster. */
     void verify(Optional<SnapshotId> named, boolean isDeep, JobProgress job) throws IOException {
-        Optional<SnapshotId> last = shards.catalog().state().store().lastSnapshot().map(commit -> new SnapshotId(history(), commit.number()));
+        Optional<SnapshotId> last = shards.catalog()
+                .state()
+                .store()
+                .lastSnapshot()
+                .map(commit -> new SnapshotId(history(), commit.number()));
         SnapshotId id = named.isPresent()
                 ? named.get()
                 : repository.ids(history()).stream().findFirst().orElseThrow(() -> notFound("of this cluster"));
@@ -171,7 +198,8 @@ final class SnapshotOperations {
         }
     }
 
-    private void remember(Manifest checked, boolean isDeep, Set<StoredObject> found, SnapshotId last) throws IOException {
+    private void remember(Manifest checked, boolean isDeep, Set<StoredObject> found, SnapshotId last)
+            throws IOException {
         try {
             damage.verified(checked, isDeep, found, checked.id().equals(last) ? checked : repository.read(last));
         } catch (NoSuchObjectException | CorruptObjectException e) {
@@ -204,7 +232,8 @@ final class SnapshotOperations {
         try {
             return SnapshotPruner.prune(store, beginEpoch(), keep, deadTiered, damage.objects(), progress);
         } catch (CorruptObjectException e) {
-            throw failed("nothing was deleted, because %s; remove that manifest from the store".formatted(e.getMessage()));
+            throw failed(
+                    "nothing was deleted, because %s; remove that manifest from the store".formatted(e.getMessage()));
         }
     }
 
@@ -220,11 +249,14 @@ final class SnapshotOperations {
     }
 
     private BrokerException notFound(String which) {
-        return BrokerException.of(Reason.SNAPSHOT_NOT_FOUND, "%s has no snapshot %s; see 'mq snapshot list'".formatted(store.url(), which));
+        return BrokerException.of(
+                Reason.SNAPSHOT_NOT_FOUND,
+                "%s has no snapshot %s; see 'mq snapshot list'".formatted(store.url(), which));
     }
 
     static BrokerException superseded() {
-        return BrokerException.notLeading("the catalog shard's leader has changed; try again, which reuses what was uploaded");
+        return BrokerException.notLeading(
+                "the catalog shard's leader has changed; try again, which reuses what was uploaded");
     }
 
     private static BrokerException failed(String message) {

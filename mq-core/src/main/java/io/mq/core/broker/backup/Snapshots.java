@@ -1,13 +1,12 @@
 package io.mq.core.broker.backup;
 
-import io.mq.core.broker.maintenance.BrokerMaintenance;
-import io.mq.core.broker.shard.DiskSpace;
-import java.util.concurrent.ScheduledExecutorService;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.backup.SnapshotRepository;
+import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
+import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.CommitSnapshotCommand;
 import io.mq.core.command.FeatureLevels;
@@ -32,6 +31,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,7 +58,8 @@ public final class Snapshots {
     private final Shards shards;
     private final BrokerPlatform platform;
     private final ExecutorService jobThread = Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot"));
-    private final ExecutorService listThread = Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot-list"));
+    private final ExecutorService listThread =
+            Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot-list"));
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
     private volatile boolean isStopping;
 
@@ -80,7 +81,12 @@ public final class Snapshots {
     }
 
     /** Call this before the shards start to apply entries. A node without a store still takes part in cuts. */
-    public Snapshots(SnapshotConfig config, Optional<ObjectStore> store, Shards shards, BrokerPlatform platform, String version) {
+    public Snapshots(
+            SnapshotConfig config,
+            Optional<ObjectStore> store,
+            Shards shards,
+            BrokerPlatform platform,
+            String version) {
         this.config = config;
         this.store = store;
         this.shards = shards;
@@ -105,7 +111,10 @@ public final class Snapshots {
     public SnapshotJob prune(OptionalInt keep) {
         int kept = keep.orElse(config.keep());
         if (kept < 1) {
-            throw BrokerException.of(Reason.INVALID_FIELD, "keep must be at least 1, because the newest snapshot is never pruned", Map.of("field", "keep"));
+            throw BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "keep must be at least 1, because the newest snapshot is never pruned",
+                    Map.of("field", "keep"));
         }
         return submit(SnapshotJob.Kind.PRUNE, (steps, job) -> steps.prune(kept, job));
     }
@@ -114,15 +123,18 @@ public final class Snapshots {
         return status().jobs().stream()
                 .filter(job -> job.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> BrokerException.of(
-                        Reason.SNAPSHOT_NOT_FOUND,
-                        "this node does not know the job, which ends at a restart or a leader change; see 'mq snapshot list', and start it again if necessary"));
+                .orElseThrow(
+                        () -> BrokerException.of(
+                                Reason.SNAPSHOT_NOT_FOUND,
+                                "this node does not know the job, which ends at a restart or a leader change; see 'mq snapshot list', and start it again if necessary"));
     }
 
     /** Lists the snapshots of all histories in the store. */
     public synchronized CompletableFuture<SnapshotRepository.Listing> list() {
         ObjectStore objects = requireStore();
-        BrokerException slow = new ObjectStoreException("%s is slow to respond; check the store, and try again".formatted(objects.url())).toBrokerException();
+        BrokerException slow = new ObjectStoreException(
+                        "%s is slow to respond; check the store, and try again".formatted(objects.url()))
+                .toBrokerException();
         if (!listings.tryAcquire()) {
             throw slow;
         }
@@ -144,10 +156,13 @@ public final class Snapshots {
     }
 
     public synchronized SnapshotStatus status() {
-        Optional<History> history = Optional.of(state().historyId()).filter(id -> id != 0).map(History::new);
+        Optional<History> history =
+                Optional.of(state().historyId()).filter(id -> id != 0).map(History::new);
         Optional<CommitSnapshotCommand> last = state().lastSnapshot();
-        Optional<SnapshotId> lastId = history.flatMap(own -> last.map(snapshot -> new SnapshotId(own, snapshot.number())));
-        int damaged = operations.flatMap(steps -> lastId.map(steps.damage()::countIn)).orElse(0);
+        Optional<SnapshotId> lastId =
+                history.flatMap(own -> last.map(snapshot -> new SnapshotId(own, snapshot.number())));
+        int damaged =
+                operations.flatMap(steps -> lastId.map(steps.damage()::countIn)).orElse(0);
         return new SnapshotStatus(
                 store.map(ObjectStore::url),
                 config,
@@ -155,7 +170,9 @@ public final class Snapshots {
                 lastId,
                 last.map(snapshot -> Instant.ofEpochMilli(snapshot.timeMillis())),
                 jobs.stream().map(JobProgress::describe).toList(),
-                problems.values().stream().findFirst().or(() -> lastId.filter(id -> damaged > 0).map(id -> KnownDamage.describe(id, damaged))),
+                problems.values().stream()
+                        .findFirst()
+                        .or(() -> lastId.filter(id -> damaged > 0).map(id -> KnownDamage.describe(id, damaged))),
                 damaged,
                 failures,
                 uploadedBytes);
@@ -194,9 +211,11 @@ public final class Snapshots {
         if (config.interval().isEmpty() || shards.catalog().state().isNew()) {
             return false;
         }
-        long lastMillis = state().lastSnapshot().map(CommitSnapshotCommand::timeMillis).orElse(0L);
+        long lastMillis =
+                state().lastSnapshot().map(CommitSnapshotCommand::timeMillis).orElse(0L);
         // The absolute value keeps the schedule running after the clock was set back.
-        return Math.abs(platform.clock().millis() - lastMillis) >= config.interval().get().toMillis();
+        return Math.abs(platform.clock().millis() - lastMillis)
+                >= config.interval().get().toMillis();
     }
 
     private void createAndPrune(SnapshotOperations steps, JobProgress job) throws IOException {
@@ -215,7 +234,10 @@ public final class Snapshots {
 
     private synchronized SnapshotJob submit(SnapshotJob.Kind kind, Work work) {
         if (unfinishedJobs >= UNFINISHED_JOBS_MAX) {
-            throw BrokerException.of(Reason.LIMIT_REACHED, "at most %d snapshot jobs can wait or run; try again when one has finished".formatted(UNFINISHED_JOBS_MAX));
+            throw BrokerException.of(
+                    Reason.LIMIT_REACHED,
+                    "at most %d snapshot jobs can wait or run; try again when one has finished"
+                            .formatted(UNFINISHED_JOBS_MAX));
         }
         JobProgress job = enqueue(kind, work);
         jobs.addFirst(job);
@@ -258,7 +280,10 @@ public final class Snapshots {
             problems.remove(result.kind());
             return;
         }
-        String problem = "the last %s failed: %s".formatted(isSnapshot ? "snapshot" : "cleanup of the object store", failure.get().getMessage());
+        String problem = "the last %s failed: %s"
+                .formatted(
+                        isSnapshot ? "snapshot" : "cleanup of the object store",
+                        failure.get().getMessage());
         if (!problem.equals(problems.put(result.kind(), problem))) {
             LOG.log(Level.WARNING, "Snapshots: " + problem, failure.get().getCause());
         }
@@ -279,7 +304,8 @@ public final class Snapshots {
             return unavailable.toBrokerException();
         }
         return failure instanceof IOException
-                ? BrokerException.of(Reason.SNAPSHOT_FAILED, failure.getMessage() + "; check the node's disk, and try again")
+                ? BrokerException.of(
+                        Reason.SNAPSHOT_FAILED, failure.getMessage() + "; check the node's disk, and try again")
                 : Failures.toBrokerException(failure, "the snapshot job failed");
     }
 
@@ -288,7 +314,8 @@ public final class Snapshots {
             throw BrokerException.shuttingDown("try again after the restart");
         }
         return store.orElseThrow(() -> BrokerException.of(
-                Reason.STORE_NOT_CONFIGURED, "snapshots need an object store; start every node with --store-url (mq.store.url)"));
+                Reason.STORE_NOT_CONFIGURED,
+                "snapshots need an object store; start every node with --store-url (mq.store.url)"));
     }
 
     private void requireActive() {
@@ -307,6 +334,7 @@ public final class Snapshots {
             listThread.shutdown();
             last = lastJob;
         }
-        last.completeOnTimeout(null, STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+        last.completeOnTimeout(null, STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 }

@@ -1,6 +1,5 @@
 package io.mq.core.broker.fetch;
 
-import io.mq.core.storage.SegmentNotCachedException;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -22,6 +21,7 @@ import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

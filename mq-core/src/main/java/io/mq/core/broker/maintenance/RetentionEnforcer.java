@@ -75,14 +75,20 @@ final class RetentionEnforcer {
     void reviewHold() {
         List<Shard> held = new RetentionHold(shards).heldShards();
         Optional<Topic> expiring = held.stream()
-                .flatMap(shard -> shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic)))
+                .flatMap(
+                        shard -> shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic)))
                 .findFirst();
         if (expiring.isEmpty()) {
             // After a failure, the next review tries again.
-            var unused = RetentionHold.end(held.stream().filter(shard -> shard.leadership().isLeading()));
+            var unused = RetentionHold.end(
+                    held.stream().filter(shard -> shard.leadership().isLeading()));
         } else if (!isHoldLogged) {
             isHoldLogged = true;
-            LOG.log(Level.WARNING, "{0}. For example, topic ''{1}'' would lose messages", RetentionHold.WARNING, expiring.get().name());
+            LOG.log(
+                    Level.WARNING,
+                    "{0}. For example, topic ''{1}'' would lose messages",
+                    RetentionHold.WARNING,
+                    expiring.get().name());
         }
         if (held.isEmpty() && isHoldLogged) {
             isHoldLogged = false;
@@ -94,7 +100,11 @@ final class RetentionEnforcer {
         return shard.state().retentionHold().covers(topic)
                 && topic.logs()
                         .filter(id -> !id.isSide())
-                        .anyMatch(id -> shard.state().logs().find(id).filter(log -> mayExpire(topic, id, log)).isPresent());
+                        .anyMatch(id -> shard.state()
+                                .logs()
+                                .find(id)
+                                .filter(log -> mayExpire(topic, id, log))
+                                .isPresent());
     }
 
     private boolean mayExpire(Topic topic, PartitionId id, SegmentLog log) {

@@ -24,7 +24,9 @@ public record RetentionHold(Shards shards) {
     }
 
     List<Shard> heldShards() {
-        return shards.all().stream().filter(shard -> shard.state().retentionHold().isActive()).toList();
+        return shards.all().stream()
+                .filter(shard -> shard.state().retentionHold().isActive())
+                .toList();
     }
 
     /** Ends the hold in the whole cluster. Does nothing if there is none. */

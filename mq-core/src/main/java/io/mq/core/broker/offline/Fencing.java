@@ -30,7 +30,8 @@ final class Fencing {
     static StateImage apply(StateImage image, int shard, Instant now) {
         Map<Long, ProducerState> producers = new HashMap<>(image.rows(ProducerStates.PRODUCERS));
         // The producers count as used now, because an expired producer would no longer be fenced.
-        producers.replaceAll((id, producer) -> new ProducerState(id, Math.addExact(producer.epoch(), EPOCH_STEP), now.toEpochMilli()));
+        producers.replaceAll((id, producer) ->
+                new ProducerState(id, Math.addExact(producer.epoch(), EPOCH_STEP), now.toEpochMilli()));
 
         Map<GroupOffset.Key, Long> generations = new HashMap<>(image.rows(Generations.LATEST));
         image.rows(GroupOffsets.OFFSETS).keySet().forEach(key -> generations.merge(key, GENERATION_STEP, Long::sum));

@@ -8,6 +8,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.journal.EmptyJournal;
+import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.FeatureLevel;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.mq.core.objectstore.History;
 
 /**
  * Turns segments and shard images into the data directory of a new node, which belongs to no cluster and has its own
@@ -59,8 +59,11 @@ public final class NewIdentity {
     public static NewIdentity begin(OfflineContext context, StartBlocker blocker) throws IOException {
         Disk disk = context.disk();
         Path marker = blocker.file(context.root());
-        String recorded = disk.exists(marker) ? PropertiesFile.read(disk, marker).getProperty("history", "") : "";
-        History history = recorded.matches("[0-9a-f]{12}") ? History.parse(recorded) : History.random(context.platform().random());
+        String recorded =
+                disk.exists(marker) ? PropertiesFile.read(disk, marker).getProperty("history", "") : "";
+        History history = recorded.matches("[0-9a-f]{12}")
+                ? History.parse(recorded)
+                : History.random(context.platform().random());
         disk.replace(marker, "history=%s%n".formatted(history).getBytes(StandardCharsets.UTF_8));
         return new NewIdentity(context, blocker, history);
     }
@@ -75,8 +78,11 @@ public final class NewIdentity {
             return;
         }
         Map<String, Long> copied = history.list(store, "");
-        List<StoredObject> missing = objects.stream().filter(object -> !copied.containsKey(object.name())).toList();
-        PrintedProgress progress = new PrintedProgress(context, "Copying tiered segments, which needs write access to the store");
+        List<StoredObject> missing = objects.stream()
+                .filter(object -> !copied.containsKey(object.name()))
+                .toList();
+        PrintedProgress progress =
+                new PrintedProgress(context, "Copying tiered segments, which needs write access to the store");
         progress.expect(missing.stream().mapToLong(StoredObject::bytes).sum());
         Transfers.forEach(missing, object -> {
             store.copy(source.key(object.name()), history.key(object.name()));
@@ -105,10 +111,12 @@ public final class NewIdentity {
     public void write(List<StateImage> images) throws IOException {
         BrokerPlatform platform = context.platform();
         for (int shard = 0; shard < images.size(); shard++) {
-            StateImage fenced = Fencing.apply(images.get(shard), shard, platform.clock().instant());
+            StateImage fenced =
+                    Fencing.apply(images.get(shard), shard, platform.clock().instant());
             write(new ShardDirectory(disk, root, shard), detach(fenced));
         }
-        DataDirectory.writeNodeId(disk, root, platform.newNodeId().get(), platform.clock().instant());
+        DataDirectory.writeNodeId(
+                disk, root, platform.newNodeId().get(), platform.clock().instant());
     }
 
     private StateImage detach(StateImage image) {
@@ -117,7 +125,8 @@ public final class NewIdentity {
         // Older versions would ignore the history and the retention hold.
         Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
         numbers.merge(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_4, Math::max);
-        StateImage moved = new StateImage(position, image.nextTopicId(), image.tables()).with(FeatureLevel.NUMBERS, numbers);
+        StateImage moved =
+                new StateImage(position, image.nextTopicId(), image.tables()).with(FeatureLevel.NUMBERS, numbers);
         return RetentionHoldState.withHold(StoreState.withNewHistory(moved, history.id()));
     }
 
@@ -129,7 +138,11 @@ public final class NewIdentity {
         }
         if (shard.shard() == 0) {
             disk.deleteTree(shard.journal());
-            EmptyJournal.write(disk, shard.journal(), image.applied().index(), context.platform().random());
+            EmptyJournal.write(
+                    disk,
+                    shard.journal(),
+                    image.applied().index(),
+                    context.platform().random());
         }
         shard.diverged().clear();
         shard.lastStart().clear();

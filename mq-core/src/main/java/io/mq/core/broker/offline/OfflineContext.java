@@ -75,11 +75,15 @@ public record OfflineContext(
         if (e instanceof DiskFullException) {
             return fail(StartupFailure.DISK_FULL, e.getMessage());
         }
-        if (e instanceof CorruptFileException || e instanceof CorruptObjectException || e instanceof NoSuchObjectException) {
+        if (e instanceof CorruptFileException
+                || e instanceof CorruptObjectException
+                || e instanceof NoSuchObjectException) {
             return fail(StartupFailure.CORRUPT_DATA, e.getMessage());
         }
         if (e instanceof FileSystemException) {
-            return fail(StartupFailure.DATA_DIRECTORY_UNUSABLE, e + "; check --data-dir, and run this command as the user who runs the node");
+            return fail(
+                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    e + "; check --data-dir, and run this command as the user who runs the node");
         }
         return fail(StartupFailure.INTERNAL, e.getMessage());
     }

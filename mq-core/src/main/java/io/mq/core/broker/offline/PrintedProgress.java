@@ -1,8 +1,8 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.backup.Progress;
 import java.time.Duration;
 import java.util.Locale;
-import io.mq.core.backup.Progress;
 
 /** Prints the progress of one step of an offline command, in whole lines that also suit a log file. Thread-safe. */
 final class PrintedProgress implements Progress {

@@ -1,6 +1,8 @@
 package io.mq.core.broker.offline;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
@@ -18,6 +20,7 @@ import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentSalvage;
 import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,11 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import io.mq.core.backup.Manifest;
-import io.mq.core.backup.Progress;
-import java.io.IOException;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 
 /**
  * Restores around the missing and damaged objects of a snapshot, and reports the lost offsets. They become gaps in
@@ -48,14 +48,16 @@ final class RestoreLoss {
     private final ObjectStore store;
     private final Manifest manifest;
     private final Set<StoredObject> objects = new HashSet<>();
-    private final Set<Gap> gaps = new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
+    private final Set<Gap> gaps =
+            new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
 
     /** @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown */
     private record Gap(String log, long start, long end) {
 
         @Override
         public String toString() {
-            return "Lost: %s, offsets %d to %s".formatted(log, start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
+            return "Lost: %s, offsets %d to %s"
+                    .formatted(log, start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
         }
     }
 
@@ -83,7 +85,9 @@ final class RestoreLoss {
     }
 
     static Path activeFile(ShardDirectory directory, StateImage image, PartitionId log) {
-        return segmentFile(directory.partition(image.rows(Catalog.TOPICS).get(log.topicId()), log), image.rows(Logs.LOGS).get(log).activeBase());
+        return segmentFile(
+                directory.partition(image.rows(Catalog.TOPICS).get(log.topicId()), log),
+                image.rows(Logs.LOGS).get(log).activeBase());
     }
 
     private static Path segmentFile(Path directory, long baseOffset) {
@@ -95,9 +99,14 @@ final class RestoreLoss {
         List<StateImage> sealed = new ArrayList<>();
         for (StateImage image : images) {
             ShardDirectory directory = new ShardDirectory(disk, context.root(), sealed.size());
-            Set<Path> affected = manifest.shards().get(directory.shard()).segments().stream().filter(this::affects).map(segment -> directory.topics().resolve(segment.path())).collect(Collectors.toSet());
+            Set<Path> affected = manifest.shards().get(directory.shard()).segments().stream()
+                    .filter(this::affects)
+                    .map(segment -> directory.topics().resolve(segment.path()))
+                    .collect(Collectors.toSet());
             Map<PartitionId, LogState> logs = new HashMap<>(image.rows(Logs.LOGS));
-            logs.replaceAll((id, log) -> affected.contains(activeFile(directory, image, id)) ? new LogState(log.start(), log.end(), log.end(), 0, log.maxTimeMillis()) : log);
+            logs.replaceAll((id, log) -> affected.contains(activeFile(directory, image, id))
+                    ? new LogState(log.start(), log.end(), log.end(), 0, log.maxTimeMillis())
+                    : log);
             sealed.add(image.with(Logs.LOGS, logs));
         }
         return sealed;
@@ -130,24 +139,43 @@ final class RestoreLoss {
 
     /** Durably writes the report into the data directory, if anything is lost. */
     void save(StateImage catalog) throws IOException {
-        manifest.tiered().filter(this::includes).flatMap(object -> TieredSegment.parse(object.name(), object.bytes()).stream()).forEach(segment -> {
-            int topicId = segment.partition().topicId();
-            String topic = Optional.ofNullable(catalog.rows(Catalog.TOPICS).get(topicId)).map(Topic::name).orElse("unknown");
-            gaps.add(new Gap("%s-%d/%d".formatted(topic, topicId, segment.partition().partition()), segment.baseOffset(), segment.endOffset()));
-        });
+        manifest.tiered()
+                .filter(this::includes)
+                .flatMap(object -> TieredSegment.parse(object.name(), object.bytes()).stream())
+                .forEach(segment -> {
+                    int topicId = segment.partition().topicId();
+                    String topic = Optional.ofNullable(
+                                    catalog.rows(Catalog.TOPICS).get(topicId))
+                            .map(Topic::name)
+                            .orElse("unknown");
+                    gaps.add(new Gap(
+                            "%s-%d/%d"
+                                    .formatted(
+                                            topic, topicId, segment.partition().partition()),
+                            segment.baseOffset(),
+                            segment.endOffset()));
+                });
         Path report = context.root().resolve(REPORT);
         if (gaps.isEmpty()) {
             // An interrupted attempt may have written one.
             disk.delete(report);
         } else {
-            disk.replace(report, gaps.stream().map(gap -> gap + "\n").collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+            disk.replace(
+                    report,
+                    gaps.stream()
+                            .map(gap -> gap + "\n")
+                            .collect(Collectors.joining())
+                            .getBytes(StandardCharsets.UTF_8));
         }
     }
 
     void print() {
         if (!gaps.isEmpty()) {
             gaps.forEach(context.out()::println);
-            context.out().printf("Reading these offsets fails, so seek groups past them. The list is also in %s.%n%n", context.root().resolve(REPORT));
+            context.out()
+                    .printf(
+                            "Reading these offsets fails, so seek groups past them. The list is also in %s.%n%n",
+                            context.root().resolve(REPORT));
         }
     }
 
@@ -183,7 +211,8 @@ final class RestoreLoss {
 
         void skipTo(long offset) {
             if (offset > nextOffset) {
-                gaps.add(new Gap(directory.getParent().getFileName() + "/" + directory.getFileName(), nextOffset, offset));
+                gaps.add(new Gap(
+                        directory.getParent().getFileName() + "/" + directory.getFileName(), nextOffset, offset));
             }
         }
 

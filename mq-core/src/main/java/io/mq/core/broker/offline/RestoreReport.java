@@ -1,10 +1,10 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.config.ClusterSettings;
 import java.io.IOException;
 import java.io.PrintStream;
-import io.mq.core.backup.Manifest;
 
 /** Tells the operator what was restored, and how to start the node. */
 final class RestoreReport {
@@ -14,15 +14,25 @@ final class RestoreReport {
     static void print(OfflineContext context, Manifest manifest, String serverOptions) throws IOException {
         PrintStream out = context.out();
         SnapshotSummary summary = manifest.summary();
-        out.printf("Restored snapshot %s of %s into %s: %d %s, %s.%n", summary.id(), StoredSnapshots.time(summary), context.root(), summary.topics(), summary.topics() == 1 ? "topic" : "topics", PrintedProgress.size(summary.bytes()));
-        out.println("If retention would delete restored messages, the node holds it until 'mq cluster resume-retention'.");
+        out.printf(
+                "Restored snapshot %s of %s into %s: %d %s, %s.%n",
+                summary.id(),
+                StoredSnapshots.time(summary),
+                context.root(),
+                summary.topics(),
+                summary.topics() == 1 ? "topic" : "topics",
+                PrintedProgress.size(summary.bytes()));
+        out.println(
+                "If retention would delete restored messages, the node holds it until 'mq cluster resume-retention'.");
         if (manifest.shards().stream().anyMatch(shard -> !shard.tiered().isEmpty())) {
             out.println("Tiered segments stay in the store, so the node needs the same store settings.");
         }
         if (SignInGuard.blocks(context.disk(), context.root(), context.configuration())) {
-            out.printf("%nUsers and rules are restored, but certificates and the sign-in setting are not. Copy the old node's%n"
+            out.printf(
+                    "%nUsers and rules are restored, but certificates and the sign-in setting are not. Copy the old node's%n"
                             + "security/ into the directory, or create new certificates and a new password for 'admin':%n"
-                            + "  mq secure --data-dir '%s'%n", context.root());
+                            + "  mq secure --data-dir '%s'%n",
+                    context.root());
         }
         if (summary.shards() == 1) {
             out.printf("%nStart the node:%n  mq server%s%n", serverOptions);
@@ -33,7 +43,8 @@ final class RestoreReport {
             out.printf("  mq server%s%n", serverOptions);
         } else {
             out.printf("  mq server%s --cluster-addr 127.0.0.1:7800%n", serverOptions);
-            out.println("If other machines will join, give this machine's address in --cluster-addr, --addr and --http-addr.");
+            out.println(
+                    "If other machines will join, give this machine's address in --cluster-addr, --addr and --http-addr.");
         }
         out.println("Then start further nodes on empty directories, with this node among their --cluster-seeds.");
     }

@@ -1,7 +1,8 @@
 package io.mq.core.broker.offline;
 
-import io.mq.core.objectstore.CorruptObjectException;
-import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
+import io.mq.core.backup.Transfers;
 import io.mq.core.broker.shard.RequiredKeys;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.StorageSettings;
@@ -9,20 +10,17 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.file.NumberedFile;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.state.Catalog;
 import io.mq.core.state.FeatureLevel;
 import io.mq.core.state.Logs;
 import io.mq.core.state.StateImage;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.ShardDirectory;
 import io.mq.core.storage.StartBlocker;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,9 +30,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.mq.core.backup.Manifest;
-import io.mq.core.backup.Progress;
-import io.mq.core.backup.Transfers;
 
 /**
  * Implements {@code mq snapshot restore}. All checks come before the first write. See {@link NewIdentity} for what
@@ -105,7 +100,8 @@ public final class SnapshotRestore {
         if (loss.includesImage()) {
             throw new StartupException(
                     StartupFailure.CORRUPT_DATA,
-                    "the segments are restored, but the state of a shard is lost; rebuild it with: mq recover%s --history %s".formatted(serverOptions, manifest.id().history()));
+                    "the segments are restored, but the state of a shard is lost; rebuild it with: mq recover%s --history %s"
+                            .formatted(serverOptions, manifest.id().history()));
         }
         RestoreReport.print(snapshots.context(), manifest, serverOptions);
     }
@@ -133,7 +129,8 @@ public final class SnapshotRestore {
         // The first start creates a journal file.
         long needed = segmentBytes() + context.configuration().get(StorageSettings.JOURNAL_FILE_BYTES);
         for (Manifest.ShardFiles shard : manifest.shards()) {
-            needed += CHECKPOINT_BYTES_MIN + CHECKPOINT_BYTES_PER_IMAGE_BYTE * shard.image().bytes();
+            needed += CHECKPOINT_BYTES_MIN
+                    + CHECKPOINT_BYTES_PER_IMAGE_BYTE * shard.image().bytes();
         }
         Path existing = root;
         while (!disk.exists(existing)) {
@@ -144,7 +141,11 @@ public final class SnapshotRestore {
             throw new StartupException(
                     StartupFailure.DISK_FULL,
                     "snapshot %s needs %s in %s, but only %s are free; free some space, or choose another --data-dir"
-                            .formatted(manifest.id(), PrintedProgress.size(needed), root, PrintedProgress.size(available)));
+                            .formatted(
+                                    manifest.id(),
+                                    PrintedProgress.size(needed),
+                                    root,
+                                    PrintedProgress.size(available)));
         }
     }
 
@@ -170,7 +171,8 @@ public final class SnapshotRestore {
             if (image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L) > FeatureLevels.NEWEST) {
                 throw new StartupException(
                         StartupFailure.NEWER_DATA_FORMAT,
-                        "snapshot %s was taken by mq %s; restore it with that version or a newer one".formatted(manifest.id(), manifest.summary().version()));
+                        "snapshot %s was taken by mq %s; restore it with that version or a newer one"
+                                .formatted(manifest.id(), manifest.summary().version()));
             }
             images.add(image);
         }
@@ -199,7 +201,10 @@ public final class SnapshotRestore {
             for (ShardDirectory leftover : DataDirectory.shards(disk, root)) {
                 disk.deleteTree(leftover.topics().getParent());
             }
-            identity.copyTiered(store, manifest.id().history(), manifest.tiered().filter(object -> !loss.includes(object)).toList());
+            identity.copyTiered(
+                    store,
+                    manifest.id().history(),
+                    manifest.tiered().filter(object -> !loss.includes(object)).toList());
             writeShards(identity, images);
             loss.save(images.get(0));
             SignInGuard.markIfProtected(disk, root, images.get(0));
@@ -231,7 +236,10 @@ public final class SnapshotRestore {
             for (Manifest.Segment segment : manifest.shards().get(shard).segments()) {
                 Path file = directory.topics().resolve(segment.path());
                 logs.add(file.getParent());
-                steps.add(loss.affects(segment) ? () -> loss.salvage(segment, file, progress) : () -> download(segment, file, activeBytes.getOrDefault(file, 0), progress));
+                steps.add(
+                        loss.affects(segment)
+                                ? () -> loss.salvage(segment, file, progress)
+                                : () -> download(segment, file, activeBytes.getOrDefault(file, 0), progress));
             }
         }
         Transfers.forEach(steps, Step::run);
@@ -241,9 +249,8 @@ public final class SnapshotRestore {
     /** Returns the size that the image records for each active segment. */
     private static Map<Path, Integer> activeBytes(ShardDirectory directory, StateImage image) {
         Map<Path, Integer> sizes = new HashMap<>();
-        image.rows(Logs.LOGS).forEach((id, log) -> sizes.put(
-                RestoreLoss.activeFile(directory, image, id),
-                log.activeBytes()));
+        image.rows(Logs.LOGS)
+                .forEach((id, log) -> sizes.put(RestoreLoss.activeFile(directory, image, id), log.activeBytes()));
         return sizes;
     }
 

@@ -7,8 +7,8 @@ import io.mq.core.state.StateImage;
 import io.mq.core.state.StateImageCodec;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** Reads a shard's state from a snapshot. */
 public final class StoredImages {

@@ -67,7 +67,11 @@ final class BatchMatcher {
             }
             CRC32C crc = new CRC32C();
             crc.update(batch.bytes().position(RecordBatch.HEADER_BYTES));
-            return new Fingerprint(batch.producerId(), hasProducer ? batch.baseSequence() : batch.appendTimeMillis(), batch.count(), crc.getValue());
+            return new Fingerprint(
+                    batch.producerId(),
+                    hasProducer ? batch.baseSequence() : batch.appendTimeMillis(),
+                    batch.count(),
+                    crc.getValue());
         }
     }
 
@@ -99,17 +103,24 @@ final class BatchMatcher {
         }
         long end = log.known().end();
         // Without a match, the journal may begin where the stored batches end.
-        long tailStart = hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
+        long tailStart =
+                hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
         boolean isAligned = fill(pending, new Range(tailStart, end), gaps) || (hasMatch && next == end);
         // An old batch that no local segment has was probably tiered or deleted by retention.
         long timeMin = isAligned ? Long.MIN_VALUE : log.maxTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
-        place(pending.stream().filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin).toList(), end);
+        place(
+                pending.stream()
+                        .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
+                        .toList(),
+                end);
     }
 
     private void findStored(LogRepair log) throws IOException {
         Map<Fingerprint, List<Long>> offsets = new HashMap<>();
-        Map<Fingerprint, List<Journaled>> wanted = batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
-        long oldest = batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
+        Map<Fingerprint, List<Journaled>> wanted =
+                batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
+        long oldest =
+                batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
         log.forEachBatchSince(oldest - RETRY_MILLIS, stored -> {
             Fingerprint fingerprint = Fingerprint.of(stored);
             if (wanted.containsKey(fingerprint)) {
@@ -119,7 +130,9 @@ final class BatchMatcher {
         // Equal messages can be published within a millisecond. Any surplus in the segments precedes the journal.
         offsets.forEach((fingerprint, found) -> {
             Iterator<Journaled> equal = wanted.get(fingerprint).iterator();
-            found.stream().skip(Math.max(0, found.size() - wanted.get(fingerprint).size())).forEach(offset -> equal.next().offset = offset);
+            found.stream()
+                    .skip(Math.max(0, found.size() - wanted.get(fingerprint).size()))
+                    .forEach(offset -> equal.next().offset = offset);
         });
     }
 

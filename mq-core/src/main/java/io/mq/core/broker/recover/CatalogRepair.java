@@ -35,15 +35,19 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Derives one list of topics and keys from all shards' states, stranded commands and directories. */
 final class CatalogRepair {
 
     /** The default retention could delete messages that the lost settings would have kept. */
-    private static final TopicConfig KEEP_ALL = new TopicConfig(Optional.of(TopicConfig.FOREVER), OptionalLong.of(TopicConfig.UNLIMITED), OptionalInt.empty(), Optional.empty());
+    private static final TopicConfig KEEP_ALL = new TopicConfig(
+            Optional.of(TopicConfig.FOREVER),
+            OptionalLong.of(TopicConfig.UNLIMITED),
+            OptionalInt.empty(),
+            Optional.empty());
 
     private static final Pattern LOG_DIRECTORY = Pattern.compile("(\\d{1,6})(\\.\\d+)?");
 
@@ -67,7 +71,9 @@ final class CatalogRepair {
     int run(Set<PartitionId> tiered) throws IOException {
         StateImage catalog = shards.get(0).image();
         // The first source of a topic decides its settings, so complete shards come first.
-        for (ShardDraft shard : shards.stream().sorted(Comparator.comparing(each -> !each.isComplete())).toList()) {
+        for (ShardDraft shard : shards.stream()
+                .sorted(Comparator.comparing(each -> !each.isComplete()))
+                .toList()) {
             Catalog.topicsOf(shard.image()).forEach(this::add);
             shard.image().rows(TopicKeys.KEYS).forEach(keys::putIfAbsent);
         }
@@ -75,14 +81,18 @@ final class CatalogRepair {
             addDirectories(shard);
         }
         for (ShardDraft shard : shards) {
-            shard.forEachStranded(command -> JournaledBatch.of(command).ifPresent(found -> addLog(found.log().main(), shard.number())));
+            shard.forEachStranded(command -> JournaledBatch.of(command)
+                    .ifPresent(found -> addLog(found.log().main(), shard.number())));
         }
         tiered.forEach(log -> topics.computeIfPresent(log.topicId(), (id, topic) -> widen(topic, log.partition() + 1)));
         nextTopicId = Math.max(catalog.nextTopicId(), topics.isEmpty() ? 1 : topics.lastKey() + 1);
         for (ShardDraft shard : shards) {
             shard.forEachStranded(this::use);
         }
-        topics.keySet().removeIf(id -> deleted.contains(id) || (id < catalog.nextTopicId() && !catalog.rows(Catalog.TOPICS).containsKey(id)));
+        topics.keySet()
+                .removeIf(id -> deleted.contains(id)
+                        || (id < catalog.nextTopicId()
+                                && !catalog.rows(Catalog.TOPICS).containsKey(id)));
         addEmptyTopics();
         // Of two topics with the same name, the older one was deleted.
         Set<String> names = new HashSet<>();
@@ -99,7 +109,12 @@ final class CatalogRepair {
     }
 
     private void add(Topic topic) {
-        topics.merge(topic.id(), topic, (first, other) -> other.partitions() > first.partitions() ? other.with(other.partitions(), first.config()) : first);
+        topics.merge(
+                topic.id(),
+                topic,
+                (first, other) -> other.partitions() > first.partitions()
+                        ? other.with(other.partitions(), first.config())
+                        : first);
     }
 
     private static Topic widen(Topic topic, int partitions) {
@@ -109,7 +124,16 @@ final class CatalogRepair {
     private void addUnknown(int id, String name) {
         if (!topics.containsKey(id)) {
             int segmentBytes = Math.toIntExact(context.configuration().get(StorageSettings.SEGMENT_BYTES));
-            topics.put(id, new Topic(id, name, 1, KEEP_ALL, segmentBytes, context.platform().clock().instant(), shards.size()));
+            topics.put(
+                    id,
+                    new Topic(
+                            id,
+                            name,
+                            1,
+                            KEEP_ALL,
+                            segmentBytes,
+                            context.platform().clock().instant(),
+                            shards.size()));
             withoutSettings.add(id);
         }
     }
@@ -126,7 +150,10 @@ final class CatalogRepair {
             addUnknown(id.getAsInt(), name.length() < ShardDirectory.TOPIC_NAME_CHARS_MAX ? name : withId);
             Topic topic = topics.get(id.getAsInt());
             if (!shard.directory().topic(topic).equals(path)) {
-                throw new StartupException(StartupFailure.CORRUPT_DATA, "%s has the id of topic '%s', so the files or the snapshot come from different nodes; move the foreign files out of the data directory, or choose another --history".formatted(path, topic.name()));
+                throw new StartupException(
+                        StartupFailure.CORRUPT_DATA,
+                        "%s has the id of topic '%s', so the files or the snapshot come from different nodes; move the foreign files out of the data directory, or choose another --history"
+                                .formatted(path, topic.name()));
             }
             for (Path log : shard.directory().disk().list(path)) {
                 Matcher partition = LOG_DIRECTORY.matcher(log.getFileName().toString());
@@ -146,21 +173,37 @@ final class CatalogRepair {
             for (int i = 0; i < topic.partitions(); i++) {
                 parts.add(List.of(new Placement.Part(0, i == log.partition() ? shard : topic.shardOf(i))));
             }
-            topic = new Topic(topic.id(), topic.name(), topic.partitions(), topic.config(), topic.segmentBytes(), topic.createdAt(), shards.size(), new Placement(parts));
+            topic = new Topic(
+                    topic.id(),
+                    topic.name(),
+                    topic.partitions(),
+                    topic.config(),
+                    topic.segmentBytes(),
+                    topic.createdAt(),
+                    shards.size(),
+                    new Placement(parts));
         }
         topics.put(topic.id(), topic);
     }
 
     private Optional<Topic> find(String name) {
-        return topics.descendingMap().values().stream().filter(topic -> topic.name().equals(name)).findFirst();
+        return topics.descendingMap().values().stream()
+                .filter(topic -> topic.name().equals(name))
+                .findFirst();
     }
 
     private void use(Command<?> command) {
         if (command instanceof CreateTopicCommand create) {
             // The command may have been refused because the topic existed, so its retention is not trusted.
-            find(create.name()).filter(topic -> withoutSettings.contains(topic.id())).ifPresent(topic -> topics.put(topic.id(), widen(topic, create.partitions())));
+            find(create.name())
+                    .filter(topic -> withoutSettings.contains(topic.id()))
+                    .ifPresent(topic -> topics.put(topic.id(), widen(topic, create.partitions())));
         } else if (command instanceof AlterTopicCommand alter) {
-            topics.computeIfPresent(alter.topicId(), (id, topic) -> topic.with(Math.max(topic.partitions(), alter.partitions()), topic.config().with(alter.change())));
+            topics.computeIfPresent(
+                    alter.topicId(),
+                    (id, topic) -> topic.with(
+                            Math.max(topic.partitions(), alter.partitions()),
+                            topic.config().with(alter.change())));
         } else if (command instanceof DeleteTopicCommand delete) {
             deleted.add(delete.topicId());
         } else if (command instanceof AddTopicKeyCommand add) {
@@ -171,10 +214,20 @@ final class CatalogRepair {
     /** Adds the topics that were created after the gap and have no directory. */
     private void addEmptyTopics() throws IOException {
         // The old ids are unknown, so stay clear of those that stranded commands and keys refer to.
-        nextTopicId = Stream.concat(deleted.stream(), keys.values().stream().map(TopicKey::topicId)).map(id -> id + 1).reduce(nextTopicId, Math::max);
+        nextTopicId = Stream.concat(deleted.stream(), keys.values().stream().map(TopicKey::topicId))
+                .map(id -> id + 1)
+                .reduce(nextTopicId, Math::max);
         shards.get(0).forEachStranded(command -> {
-            if (command instanceof CreateTopicCommand create && find(create.name()).isEmpty()) {
-                add(new Topic(nextTopicId++, create.name(), create.partitions(), create.config(), create.segmentBytes(), create.createdAt(), create.shards()));
+            if (command instanceof CreateTopicCommand create
+                    && find(create.name()).isEmpty()) {
+                add(new Topic(
+                        nextTopicId++,
+                        create.name(),
+                        create.partitions(),
+                        create.config(),
+                        create.segmentBytes(),
+                        create.createdAt(),
+                        create.shards()));
             }
         });
     }
@@ -183,15 +236,20 @@ final class CatalogRepair {
         shard.change(state -> {
             // Placements are saved only from a certain level on. The new identity needs this level anyway.
             ShardDraft.apply(state, new RaiseLevelCommand(FeatureLevels.RELEASE_0_4));
-            state.catalog().topics().stream().filter(topic -> !topics.containsKey(topic.id())).forEach(topic -> ShardDraft.apply(state, new DeleteTopicCommand(topic.id())));
-            topics.values().stream().filter(topic -> shard.number() == 0 || topic.shards() > 1).forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic, true)));
+            state.catalog().topics().stream()
+                    .filter(topic -> !topics.containsKey(topic.id()))
+                    .forEach(topic -> ShardDraft.apply(state, new DeleteTopicCommand(topic.id())));
+            topics.values().stream()
+                    .filter(topic -> shard.number() == 0 || topic.shards() > 1)
+                    .forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic, true)));
             if (!shard.isComplete()) {
                 keys.values().forEach(key -> ShardDraft.apply(state, new AddTopicKeyCommand(key)));
             }
         });
         for (Path path : shard.directory().topicDirectories()) {
             if (ShardDirectory.topicIdOf(path).stream().anyMatch(id -> !topics.containsKey(id))) {
-                report.found("%s belongs to a deleted topic, and is not used.".formatted(context.root().relativize(path)));
+                report.found("%s belongs to a deleted topic, and is not used."
+                        .formatted(context.root().relativize(path)));
                 shard.directory().deleteTree(path);
             }
         }

@@ -1,6 +1,5 @@
 package io.mq.core.broker.recover;
 
-import java.nio.file.AtomicMoveNotSupportedException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.storage.DataDirectory;
@@ -8,6 +7,7 @@ import io.mq.core.storage.ShardDirectory;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +35,8 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
      * @param replaced further files and directories to move aside, if they exist
      * @param preserved further files to copy aside, if they exist
      */
-    static FileChanges of(Disk disk, Path root, OverlayDisk overlay, List<Path> replaced, List<Path> preserved) throws IOException {
+    static FileChanges of(Disk disk, Path root, OverlayDisk overlay, List<Path> replaced, List<Path> preserved)
+            throws IOException {
         int number = 1;
         while (disk.exists(root.resolve("set-aside/" + number))) {
             number++;
@@ -43,9 +44,17 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
         for (Path path : replaced) {
             overlay.deleteTree(path);
         }
-        FileChanges changes = new FileChanges(Path.of("set-aside/" + number), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+        FileChanges changes = new FileChanges(
+                Path.of("set-aside/" + number),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new TreeMap<>());
         for (Path path : new TreeSet<>(overlay.deleted())) {
-            disk.status(path).filter(status -> !isIndex(path)).ifPresent(status -> (status.isDirectory() ? changes.emptied : changes.moved).add(root.relativize(path)));
+            disk.status(path)
+                    .filter(status -> !isIndex(path))
+                    .ifPresent(status ->
+                            (status.isDirectory() ? changes.emptied : changes.moved).add(root.relativize(path)));
         }
         Set<Path> originals = new TreeSet<>(preserved);
         overlay.edits().forEach((file, edit) -> {
@@ -71,7 +80,9 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
     /** Makes the changes durably. Can be repeated after an interruption at any point. */
     void apply(Disk disk, Path root) throws IOException {
         setAside(disk, root);
-        for (Path path : Stream.concat(moved.stream(), emptied.stream()).map(root::resolve).toList()) {
+        for (Path path : Stream.concat(moved.stream(), emptied.stream())
+                .map(root::resolve)
+                .toList()) {
             disk.deleteTree(path);
             if (disk.exists(path.getParent())) {
                 disk.forceDirectory(path.getParent());
@@ -120,7 +131,8 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
     private static void copy(Disk disk, Path source, Path target) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".copying");
         disk.delete(temporary);
-        try (DiskFile in = disk.open(source); DiskFile out = disk.create(temporary)) {
+        try (DiskFile in = disk.open(source);
+                DiskFile out = disk.create(temporary)) {
             LogRepair.copy(in, 0, in.size(), out);
             out.force();
         }
@@ -160,7 +172,8 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
     }
 
     static FileChanges decode(DataInput in) throws IOException {
-        FileChanges changes = new FileChanges(Path.of(in.readUTF()), readPaths(in), readPaths(in), readPaths(in), new TreeMap<>());
+        FileChanges changes =
+                new FileChanges(Path.of(in.readUTF()), readPaths(in), readPaths(in), readPaths(in), new TreeMap<>());
         for (Path file : readPaths(in)) {
             changes.edits.put(file, FileEdit.decode(in));
         }

@@ -46,12 +46,14 @@ final class FileEdit {
         }
         byte[] bytes = new byte[(int) Math.min(target.remaining(), size - position)];
         if (position < prefixBytes) {
-            original.readFully(ByteBuffer.wrap(bytes, 0, (int) Math.min(bytes.length, prefixBytes - position)), position);
+            original.readFully(
+                    ByteBuffer.wrap(bytes, 0, (int) Math.min(bytes.length, prefixBytes - position)), position);
         }
         long end = position + bytes.length;
         pages.subMap(position - position % PAGE_BYTES, end).forEach((start, page) -> {
             long from = Math.max(start, position);
-            System.arraycopy(page, (int) (from - start), bytes, (int) (from - position), (int) (Math.min(end, start + PAGE_BYTES) - from));
+            System.arraycopy(page, (int) (from - start), bytes, (int) (from - position), (int)
+                    (Math.min(end, start + PAGE_BYTES) - from));
         });
         target.put(bytes);
         return bytes.length;
@@ -88,7 +90,9 @@ final class FileEdit {
     void applyTo(DiskFile file) throws IOException {
         file.truncate(prefixBytes);
         for (Map.Entry<Long, byte[]> page : pages.entrySet()) {
-            file.writeFully(ByteBuffer.wrap(page.getValue(), 0, (int) Math.min(PAGE_BYTES, size - page.getKey())), page.getKey());
+            file.writeFully(
+                    ByteBuffer.wrap(page.getValue(), 0, (int) Math.min(PAGE_BYTES, size - page.getKey())),
+                    page.getKey());
         }
         if (file.size() < size) {
             file.writeFully(ByteBuffer.allocate(1), size - 1);

@@ -49,7 +49,12 @@ final class LogRepair {
     private record Run(Range offsets, long position, int bytes, long maxTimeMillis, boolean isEncrypted) {
 
         static Run of(RecordBatch batch, long position) {
-            return new Run(new Range(batch.baseOffset(), batch.nextOffset()), position, batch.sizeInBytes(), batch.appendTimeMillis(), batch.isEncrypted());
+            return new Run(
+                    new Range(batch.baseOffset(), batch.nextOffset()),
+                    position,
+                    batch.sizeInBytes(),
+                    batch.appendTimeMillis(),
+                    batch.isEncrypted());
         }
 
         boolean continuesWith(RecordBatch batch) {
@@ -57,7 +62,12 @@ final class LogRepair {
         }
 
         Run with(RecordBatch batch) {
-            return new Run(new Range(offsets.start(), batch.nextOffset()), position, bytes + batch.sizeInBytes(), Math.max(maxTimeMillis, batch.appendTimeMillis()), isEncrypted);
+            return new Run(
+                    new Range(offsets.start(), batch.nextOffset()),
+                    position,
+                    bytes + batch.sizeInBytes(),
+                    Math.max(maxTimeMillis, batch.appendTimeMillis()),
+                    isEncrypted);
         }
     }
 
@@ -66,7 +76,13 @@ final class LogRepair {
      * @param withoutKey the number of lost messages that are intact, but whose topic key is lost
      * @param fromJournal the number of messages that were copied from the journal outside the replay
      */
-    record Result(LogState recorded, LogState state, List<TieredSegment> tiered, List<Range> lost, long withoutKey, long fromJournal) {
+    record Result(
+            LogState recorded,
+            LogState state,
+            List<TieredSegment> tiered,
+            List<Range> lost,
+            long withoutKey,
+            long fromJournal) {
 
         List<Range> kept() {
             return new Range(state.start(), state.end()).without(lost);
@@ -96,7 +112,8 @@ final class LogRepair {
 
     /** Verifies every batch, and splits the segments at the unusable ones. */
     void scan(Predicate<RecordBatch> hasKey) throws IOException {
-        List<Path> files = disk.list(directory).stream().filter(LogRepair::isSegment).toList();
+        List<Path> files =
+                disk.list(directory).stream().filter(LogRepair::isSegment).toList();
         for (int i = 0; i < files.size(); i++) {
             long limit = i + 1 < files.size() ? NumberedFile.numberOf(files.get(i + 1)) : Long.MAX_VALUE;
             Deque<Run> runs = new ArrayDeque<>();
@@ -120,7 +137,8 @@ final class LogRepair {
             segments.put(run.offsets.start(), run);
             Path target = file(run.offsets.start());
             if (run.position > 0 || !target.equals(source)) {
-                try (DiskFile in = disk.open(source); DiskFile out = target.equals(source) ? disk.open(target) : disk.create(target)) {
+                try (DiskFile in = disk.open(source);
+                        DiskFile out = target.equals(source) ? disk.open(target) : disk.create(target)) {
                     copy(in, run.position, run.bytes, out);
                 }
             }
@@ -169,9 +187,12 @@ final class LogRepair {
         }
         knownEnd = Math.max(knownEnd, byEnd.lastKey());
         Range span = new Range(knownStart, byEnd.lastKey());
-        long allLocalFrom = span.without(stored()).stream().mapToLong(Range::end).max().orElse(knownStart);
+        long allLocalFrom =
+                span.without(stored()).stream().mapToLong(Range::end).max().orElse(knownStart);
         // If local copies can replace a missing object, the tiered part ends there, and the node uploads them again.
-        long end = span.without(byEnd.values().stream().map(LogRepair::offsetsOf).toList()).stream()
+        long end = span
+                .without(byEnd.values().stream().map(LogRepair::offsetsOf).toList())
+                .stream()
                 .filter(missing -> missing.end() > allLocalFrom)
                 .mapToLong(Range::start)
                 .findFirst()
@@ -197,8 +218,11 @@ final class LogRepair {
     }
 
     private List<Range> stored() {
-        return Stream.concat(segments.values().stream().map(Run::offsets), tiered.stream().map(LogRepair::offsetsOf))
-                .filter(range -> range.end() > knownStart).toList();
+        return Stream.concat(
+                        segments.values().stream().map(Run::offsets),
+                        tiered.stream().map(LogRepair::offsetsOf))
+                .filter(range -> range.end() > knownStart)
+                .toList();
     }
 
     private OptionalLong firstStored() {
@@ -214,7 +238,10 @@ final class LogRepair {
     }
 
     long maxTimeMillis() {
-        return LongStream.concat(segments.values().stream().mapToLong(Run::maxTimeMillis), tiered.stream().mapToLong(TieredSegment::maxTimeMillis)).reduce(recorded.maxTimeMillis(), Math::max);
+        return LongStream.concat(
+                        segments.values().stream().mapToLong(Run::maxTimeMillis),
+                        tiered.stream().mapToLong(TieredSegment::maxTimeMillis))
+                .reduce(recorded.maxTimeMillis(), Math::max);
     }
 
     boolean endsInTier() {
@@ -225,7 +252,8 @@ final class LogRepair {
     void forEachBatchSince(long timeMillis, Consumer<RecordBatch> visitor) throws IOException {
         for (Run run : segments.values()) {
             if (run.maxTimeMillis >= timeMillis) {
-                SegmentSalvage.scan(disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> visitor.accept(batch));
+                SegmentSalvage.scan(
+                        disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> visitor.accept(batch));
             }
         }
     }
@@ -234,8 +262,11 @@ final class LogRepair {
     void insert(RecordBatch batch, long baseOffset) throws IOException {
         batch.stamp(baseOffset, 0);
         boolean followsTier = !tiered.isEmpty() && tiered.get(tiered.size() - 1).endOffset() == baseOffset;
-        Run run = Optional.ofNullable(segments.lowerEntry(baseOffset)).map(Map.Entry::getValue)
-                .filter(before -> !followsTier && before.continuesWith(batch) && before.bytes <= segmentBytes - batch.sizeInBytes())
+        Run run = Optional.ofNullable(segments.lowerEntry(baseOffset))
+                .map(Map.Entry::getValue)
+                .filter(before -> !followsTier
+                        && before.continuesWith(batch)
+                        && before.bytes <= segmentBytes - batch.sizeInBytes())
                 .map(before -> before.with(batch))
                 .orElseGet(() -> Run.of(batch, 0));
         segments.put(run.offsets.start(), run);
@@ -249,9 +280,14 @@ final class LogRepair {
 
     /** @param mayShrink whether offsets that are lost at the end may be assigned again, which avoids a gap */
     Result finish(boolean mayShrink) throws IOException {
-        long start = Math.max(knownStart, tiered.isEmpty() ? firstStored().orElse(knownEnd) : tiered.get(0).baseOffset());
+        long start = Math.max(
+                knownStart,
+                tiered.isEmpty()
+                        ? firstStored().orElse(knownEnd)
+                        : tiered.get(0).baseOffset());
         long end = mayShrink ? stored().stream().mapToLong(Range::end).max().orElse(knownEnd) : knownEnd;
-        long localStart = tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
+        long localStart =
+                tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
         Set<Range> objects = tiered.stream().map(LogRepair::offsetsOf).collect(Collectors.toSet());
         for (Run run : List.copyOf(segments.values())) {
             // Readers prefer a local copy to its object, so an incomplete copy must go.
@@ -261,8 +297,10 @@ final class LogRepair {
             }
         }
         Run active = segments.get(recorded.activeBase());
-        boolean staysActive = active != null && end == recorded.end() && active.offsets.end() == end && localStart < end;
-        LogState state = new LogState(start, end, staysActive ? recorded.activeBase() : end, staysActive ? active.bytes : 0, maxTimeMillis());
+        boolean staysActive =
+                active != null && end == recorded.end() && active.offsets.end() == end && localStart < end;
+        LogState state = new LogState(
+                start, end, staysActive ? recorded.activeBase() : end, staysActive ? active.bytes : 0, maxTimeMillis());
         return new Result(recorded, state, tiered, missing(), withoutKey, fromJournal);
     }
 }

@@ -1,11 +1,10 @@
 package io.mq.core.broker.recover;
 
-import io.mq.core.backup.SnapshotSummary;
-import java.util.HashMap;
-import io.mq.core.broker.offline.StoredImages;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
+import io.mq.core.backup.SnapshotSummary;
+import io.mq.core.broker.offline.StoredImages;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.message.PartitionId;
@@ -14,13 +13,9 @@ import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
-import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.StateImage;
-import io.mq.core.state.StateImageCodec;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +38,10 @@ record OldHistory(ObjectStore store, History history) {
             }
         });
         if (ids.size() > 1) {
-            throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the node's history id is lost, and the object store has several: %s; choose one with --history, or ignore the store with --history none".formatted(describe(ids, store)));
+            throw new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "the node's history id is lost, and the object store has several: %s; choose one with --history, or ignore the store with --history none"
+                            .formatted(describe(ids, store)));
         }
         return ids.stream().findFirst().map(id -> new OldHistory(store, History.parse(id)));
     }
@@ -51,9 +49,13 @@ record OldHistory(ObjectStore store, History history) {
     private static String describe(Set<String> ids, ObjectStore store) throws IOException {
         Map<String, String> newest = new HashMap<>();
         for (SnapshotSummary each : new SnapshotRepository(store).list().snapshots()) {
-            newest.putIfAbsent(each.id().history().toString(), "last snapshot %s, topics: %d".formatted(each.time(), each.topics()));
+            newest.putIfAbsent(
+                    each.id().history().toString(),
+                    "last snapshot %s, topics: %d".formatted(each.time(), each.topics()));
         }
-        return ids.stream().map(id -> "%s (%s)".formatted(id, newest.getOrDefault(id, "no snapshot"))).collect(Collectors.joining(", "));
+        return ids.stream()
+                .map(id -> "%s (%s)".formatted(id, newest.getOrDefault(id, "no snapshot")))
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns the shard's state in the newest snapshot that has a readable image of it. */
@@ -65,8 +67,10 @@ record OldHistory(ObjectStore store, History history) {
                 if (shard >= manifest.shards().size()) {
                     break;
                 }
-                StateImage image = StoredImages.read(store, history, manifest.shards().get(shard).image());
-                report.found("Shard %d: missing state is taken from snapshot %s of %s.".formatted(shard, id, manifest.summary().time()));
+                StateImage image = StoredImages.read(
+                        store, history, manifest.shards().get(shard).image());
+                report.found("Shard %d: missing state is taken from snapshot %s of %s."
+                        .formatted(shard, id, manifest.summary().time()));
                 return Optional.of(image);
             } catch (CorruptObjectException | NoSuchObjectException e) {
                 report.found("Snapshot %s cannot be used: %s.".formatted(id, e.getMessage()));

@@ -84,7 +84,8 @@ final class OverlayDisk implements Disk {
 
     @Override
     public boolean exists(Path path) throws IOException {
-        return !deleted.contains(path) && (createdByParent.getOrDefault(path.getParent(), Set.of()).contains(path) || disk.exists(path));
+        return !deleted.contains(path)
+                && (createdByParent.getOrDefault(path.getParent(), Set.of()).contains(path) || disk.exists(path));
     }
 
     @Override
@@ -97,7 +98,10 @@ final class OverlayDisk implements Disk {
         // A directory that cannot be accessed must fail here, because it would otherwise look empty.
         var unused = disk.status(directory);
         return Stream.concat(disk.list(directory).stream(), createdByParent.getOrDefault(directory, Set.of()).stream())
-                .filter(path -> !deleted.contains(path)).distinct().sorted().toList();
+                .filter(path -> !deleted.contains(path))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     @Override
@@ -110,7 +114,9 @@ final class OverlayDisk implements Disk {
     @Override
     public void createDirectory(Path directory) {
         deleted.remove(directory);
-        createdByParent.computeIfAbsent(directory.getParent(), parent -> new HashSet<>()).add(directory);
+        createdByParent
+                .computeIfAbsent(directory.getParent(), parent -> new HashSet<>())
+                .add(directory);
     }
 
     @Override
@@ -166,13 +172,17 @@ final class OverlayDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return edits.containsKey(path) ? edit(path).read(original, target, position) : original.read(target, position);
+            return edits.containsKey(path)
+                    ? edit(path).read(original, target, position)
+                    : original.read(target, position);
         }
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
             if (pages >= PAGES_MAX) {
-                throw new StartupException(StartupFailure.HEAP_TOO_SMALL, "the messages to be rewritten do not fit into the heap, and nothing was changed; set a larger -Xmx in JAVA_TOOL_OPTIONS");
+                throw new StartupException(
+                        StartupFailure.HEAP_TOO_SMALL,
+                        "the messages to be rewritten do not fit into the heap, and nothing was changed; set a larger -Xmx in JAVA_TOOL_OPTIONS");
             }
             FileEdit edit = edit(path);
             pages -= edit.pageCount();

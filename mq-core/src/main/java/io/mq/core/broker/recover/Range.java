@@ -16,7 +16,8 @@ record Range(long start, long end) {
     List<Range> without(Collection<Range> others) {
         List<Range> rest = new ArrayList<>();
         long next = start;
-        for (Range other : others.stream().sorted(Comparator.comparingLong(Range::start)).toList()) {
+        for (Range other :
+                others.stream().sorted(Comparator.comparingLong(Range::start)).toList()) {
             rest.add(new Range(next, Math.min(end, other.start)));
             next = Math.max(next, other.end);
         }

@@ -40,6 +40,8 @@ public record Readers(Checkpoints checkpoints, RaftLogs raftLogs) {
          * @param cluster the cluster id, if it is known
          * @return a description of the first damage after the checkpoint, if any
          */
-        Optional<String> read(ShardDirectory shard, Optional<UUID> cluster, LogPosition checkpoint, JournalSalvage.Visitor visitor) throws IOException;
+        Optional<String> read(
+                ShardDirectory shard, Optional<UUID> cluster, LogPosition checkpoint, JournalSalvage.Visitor visitor)
+                throws IOException;
     }
 }

@@ -48,7 +48,9 @@ public final class Recovery {
     public record Options(boolean isDryRun, BooleanSupplier confirmation, String history, String serverOptions) {
         public Options {
             if (!history.matches("|none|[0-9a-f]{12}")) {
-                throw new StartupException(StartupFailure.BAD_CONFIGURATION, "--history must be 12 hex digits or 'none', not '%s'".formatted(history));
+                throw new StartupException(
+                        StartupFailure.BAD_CONFIGURATION,
+                        "--history must be 12 hex digits or 'none', not '%s'".formatted(history));
             }
         }
     }
@@ -62,7 +64,8 @@ public final class Recovery {
     }
 
     /** @throws StartupException if the directory cannot be recovered, or the operator does not confirm */
-    public static void run(OfflineContext context, Readers readers, Optional<ObjectStore> store, Options options) throws IOException {
+    public static void run(OfflineContext context, Readers readers, Optional<ObjectStore> store, Options options)
+            throws IOException {
         new Recovery(context, store, options).run(readers);
     }
 
@@ -73,20 +76,32 @@ public final class Recovery {
         boolean needsLock = !options.isDryRun || disk.exists(root.resolve("lock"));
         try (Closeable lock = needsLock ? DataDirectory.lockFor(StartBlocker.RECOVER, disk, root) : null) {
             boolean isResumed = StartBlocker.RECOVER.isSet(disk, root) && disk.exists(root.resolve(PLAN));
-            RecoveryPlan plan = isResumed ? CheckedFile.read(disk, root.resolve(PLAN), RecoveryPlan::decode) : new RecoveryPlanner(context, store, options.history).plan(readers);
-            context.out().printf("%s of %s%n%n%s", isResumed ? "Interrupted recovery" : "Recovery", root, plan.report());
-            context.out().printf("The node gets a new identity. Its old checkpoints, journal and any replaced segments go to %s.%n", root.resolve(plan.files().aside()));
+            RecoveryPlan plan = isResumed
+                    ? CheckedFile.read(disk, root.resolve(PLAN), RecoveryPlan::decode)
+                    : new RecoveryPlanner(context, store, options.history).plan(readers);
+            context.out()
+                    .printf("%s of %s%n%n%s", isResumed ? "Interrupted recovery" : "Recovery", root, plan.report());
+            context.out()
+                    .printf(
+                            "The node gets a new identity. Its old checkpoints, journal and any replaced segments go to %s.%n",
+                            root.resolve(plan.files().aside()));
             if (options.isDryRun) {
                 context.out().println("This was a dry run: nothing was changed.");
                 return;
             }
             if (!options.confirmation.getAsBoolean()) {
-                throw new StartupException(StartupFailure.BAD_CONFIGURATION, "not confirmed, so nothing was changed; answer 'yes' on a terminal, or add --yes");
+                throw new StartupException(
+                        StartupFailure.BAD_CONFIGURATION,
+                        "not confirmed, so nothing was changed; answer 'yes' on a terminal, or add --yes");
             }
             try {
                 carryOut(plan, isResumed);
             } catch (DiskFullException e) {
-                throw new StartupException(StartupFailure.DISK_FULL, "the disk of %s is full; free some space and run this command again, which continues the recovery".formatted(root), e);
+                throw new StartupException(
+                        StartupFailure.DISK_FULL,
+                        "the disk of %s is full; free some space and run this command again, which continues the recovery"
+                                .formatted(root),
+                        e);
             }
             printStart(plan.images().size());
         }
@@ -97,7 +112,8 @@ public final class Recovery {
             var unused = DataDirectory.nodeId(disk, root);
         } catch (StartupException e) {
             // The node id is replaced anyway, so its file may be damaged or missing.
-            if (e.failure() == StartupFailure.NEWER_DATA_FORMAT || disk.status(root.resolve("shards/0")).isEmpty()) {
+            if (e.failure() == StartupFailure.NEWER_DATA_FORMAT
+                    || disk.status(root.resolve("shards/0")).isEmpty()) {
                 throw e;
             }
         }
@@ -112,9 +128,16 @@ public final class Recovery {
             disk.rename(temporary, root.resolve(PLAN));
         }
         disk.forceDirectory(root);
-        List<StoredObject> tiered = plan.images().stream().flatMap(image -> TierObjects.of(image).stream()).toList();
+        List<StoredObject> tiered = plan.images().stream()
+                .flatMap(image -> TierObjects.of(image).stream())
+                .toList();
         if (!tiered.isEmpty()) {
-            identity.copyTiered(store.orElseThrow(() -> new StartupException(StartupFailure.BAD_CONFIGURATION, "the node has tiered segments; run this command again with its --store-url")), new History(plan.oldHistory()), tiered);
+            identity.copyTiered(
+                    store.orElseThrow(() -> new StartupException(
+                            StartupFailure.BAD_CONFIGURATION,
+                            "the node has tiered segments; run this command again with its --store-url")),
+                    new History(plan.oldHistory()),
+                    tiered);
         }
         Path aside = root.resolve(plan.files().aside());
         disk.createDirectories(aside);
@@ -130,8 +153,16 @@ public final class Recovery {
     }
 
     private void printStart(int shards) {
-        boolean needsAddress = shards > 1 && context.configuration().get(ClusterSettings.ADDR).isEmpty();
-        context.out().printf("%nRecovered. If retention would delete messages, the node holds it until 'mq cluster resume-retention'.%n");
-        context.out().printf("Start the node%s, without any former --cluster-seeds:%n  mq server%s%s%n", shards > 1 ? " as a cluster of one" : "", options.serverOptions, needsAddress ? " --cluster-addr 127.0.0.1:7800" : "");
+        boolean needsAddress =
+                shards > 1 && context.configuration().get(ClusterSettings.ADDR).isEmpty();
+        context.out()
+                .printf(
+                        "%nRecovered. If retention would delete messages, the node holds it until 'mq cluster resume-retention'.%n");
+        context.out()
+                .printf(
+                        "Start the node%s, without any former --cluster-seeds:%n  mq server%s%s%n",
+                        shards > 1 ? " as a cluster of one" : "",
+                        options.serverOptions,
+                        needsAddress ? " --cluster-addr 127.0.0.1:7800" : "");
     }
 }

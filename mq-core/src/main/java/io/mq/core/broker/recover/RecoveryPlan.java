@@ -38,7 +38,9 @@ record RecoveryPlan(String report, long oldHistory, boolean isProtected, List<St
 
     static RecoveryPlan decode(DataInput in) throws IOException {
         if (in.readInt() != VERSION) {
-            throw new StartupException(StartupFailure.NEWER_DATA_FORMAT, "another version of mq began this recovery; finish it with that version");
+            throw new StartupException(
+                    StartupFailure.NEWER_DATA_FORMAT,
+                    "another version of mq began this recovery; finish it with that version");
         }
         byte[] text = new byte[in.readInt()];
         in.readFully(text);
@@ -48,6 +50,7 @@ record RecoveryPlan(String report, long oldHistory, boolean isProtected, List<St
         for (int left = in.readInt(); left > 0; left--) {
             images.add(StateImageCodec.decode(in));
         }
-        return new RecoveryPlan(new String(text, StandardCharsets.UTF_8), oldHistory, isProtected, images, FileChanges.decode(in));
+        return new RecoveryPlan(
+                new String(text, StandardCharsets.UTF_8), oldHistory, isProtected, images, FileChanges.decode(in));
     }
 }

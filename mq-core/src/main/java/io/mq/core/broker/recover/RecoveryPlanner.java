@@ -55,14 +55,19 @@ final class RecoveryPlanner {
         readCheckpoints(readers);
         replay();
         boolean isComplete = shards.stream().allMatch(ShardDraft::isComplete);
-        boolean hasTiered = shards.stream().anyMatch(shard -> !shard.image().rows(Logs.TIERED).isEmpty());
+        boolean hasTiered = shards.stream()
+                .anyMatch(shard -> !shard.image().rows(Logs.TIERED).isEmpty());
         Optional<OldHistory> history = hasTiered || !isComplete ? findHistory() : Optional.empty();
-        Map<PartitionId, List<TieredSegment>> objects = history.isPresent() ? history.get().tiered() : Map.of();
+        Map<PartitionId, List<TieredSegment>> objects =
+                history.isPresent() ? history.get().tiered() : Map.of();
         if (hasTiered && objects.isEmpty() && !historyOption.equals(OldHistory.NONE)) {
-            throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the node has tiered segments, but no configured object store has them; give the node's --store-url, or give up those messages with --history none");
+            throw new StartupException(
+                    StartupFailure.BAD_CONFIGURATION,
+                    "the node has tiered segments, but no configured object store has them; give the node's --store-url, or give up those messages with --history none");
         }
         if (!isComplete && store.isEmpty()) {
-            report.found("No object store is used. If the node had one, give its --store-url, because snapshots and tiered segments reduce the loss.");
+            report.found(
+                    "No object store is used. If the node had one, give its --store-url, because snapshots and tiered segments reduce the loss.");
         }
         int nextTopicId = new CatalogRepair(shards, context, report).run(isComplete ? Set.of() : objects.keySet());
         List<Path> copied = new ArrayList<>(List.of(root.resolve("node.properties")));
@@ -73,27 +78,40 @@ final class RecoveryPlanner {
             images.add(shard.finish(nextTopicId));
         }
         boolean isProtected = checkProtection();
-        return new RecoveryPlan(report.render(images), history.map(old -> old.history().id()).orElse(0L), isProtected, images, FileChanges.of(context.disk(), root, disk, replacedFiles(), copied));
+        return new RecoveryPlan(
+                report.render(images),
+                history.map(old -> old.history().id()).orElse(0L),
+                isProtected,
+                images,
+                FileChanges.of(context.disk(), root, disk, replacedFiles(), copied));
     }
 
     private void readCheckpoints(Readers readers) throws IOException {
         Properties identity = readClusterIdentity();
-        Optional<UUID> cluster = Optional.ofNullable(identity.getProperty("cluster")).filter(id -> id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")).map(UUID::fromString);
+        Optional<UUID> cluster = Optional.ofNullable(identity.getProperty("cluster"))
+                .filter(id -> id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"))
+                .map(UUID::fromString);
         String stated = identity.getProperty("shards", "");
-        int count = DataDirectory.shards(disk, root).stream().mapToInt(shard -> shard.shard() + 1).reduce(stated.matches("\\d{1,3}") ? Integer.parseInt(stated) : 1, Math::max);
+        int count = DataDirectory.shards(disk, root).stream()
+                .mapToInt(shard -> shard.shard() + 1)
+                .reduce(stated.matches("\\d{1,3}") ? Integer.parseInt(stated) : 1, Math::max);
         for (int number = 0; number < count; number++) {
             context.progress().printf("Reading the checkpoint of shard %d%n", number);
             ShardDraft shard = new ShardDraft(disk, new ShardDirectory(disk, root, number), readers, cluster, report);
             shard.readCheckpoint();
             shards.add(shard);
-            count = shard.image().rows(Catalog.TOPICS).values().stream().mapToInt(Topic::shards).reduce(count, Math::max);
+            count = shard.image().rows(Catalog.TOPICS).values().stream()
+                    .mapToInt(Topic::shards)
+                    .reduce(count, Math::max);
         }
     }
 
     private Properties readClusterIdentity() throws IOException {
         if (disk.exists(root.resolve(CLUSTER_PROPERTIES)) || disk.exists(DataDirectory.raft(root))) {
-            report.found("The node belongs to a cluster, and leaves it for good. If a majority of the nodes can still run, do not recover: replace this node by starting it with an empty data directory.");
-            report.lost("Any writes that only the other nodes had received. Writes that this node had received are kept, even if they were never acknowledged.");
+            report.found(
+                    "The node belongs to a cluster, and leaves it for good. If a majority of the nodes can still run, do not recover: replace this node by starting it with an empty data directory.");
+            report.lost(
+                    "Any writes that only the other nodes had received. Writes that this node had received are kept, even if they were never acknowledged.");
             report.todo("Never start the other nodes with their old data directories. They can join with empty ones.");
         }
         try {
@@ -106,7 +124,8 @@ final class RecoveryPlanner {
     private void replay() throws IOException {
         for (ShardDraft shard : shards) {
             Optional<OldHistory> history = shard.hasWholeCheckpoint() ? Optional.empty() : findHistory();
-            Optional<StateImage> snapshot = history.isPresent() ? history.get().newestImage(shard.number(), report) : Optional.empty();
+            Optional<StateImage> snapshot =
+                    history.isPresent() ? history.get().newestImage(shard.number(), report) : Optional.empty();
             // The snapshot may need a master key that has been retired since, without which the node would not start.
             snapshot.ifPresent(image -> new RequiredKeys(context.keyring()).check(image));
             shard.replay(snapshot.orElse(StateImage.EMPTY));
@@ -120,36 +139,52 @@ final class RecoveryPlanner {
         if (!historyOption.isEmpty()) {
             History given = History.parse(historyOption);
             if (given.list(store.get(), "").isEmpty()) {
-                throw new StartupException(StartupFailure.BAD_CONFIGURATION, "the object store has no history %s; check --history and --store-url".formatted(given));
+                throw new StartupException(
+                        StartupFailure.BAD_CONFIGURATION,
+                        "the object store has no history %s; check --history and --store-url".formatted(given));
             }
             return Optional.of(new OldHistory(store.get(), given));
         }
-        Optional<OldHistory> recorded = shards.stream().map(shard -> StoreState.historyId(shard.image())).filter(id -> id != 0).findFirst().map(id -> new OldHistory(store.get(), new History(id)));
+        Optional<OldHistory> recorded = shards.stream()
+                .map(shard -> StoreState.historyId(shard.image()))
+                .filter(id -> id != 0)
+                .findFirst()
+                .map(id -> new OldHistory(store.get(), new History(id)));
         if (recorded.isPresent() || shards.get(0).hasWholeCheckpoint()) {
             return recorded;
         }
         Optional<OldHistory> guessed = OldHistory.guess(store.get());
-        guessed.ifPresent(only -> report.found("The node's history id is lost, so the store's only history is used: %s. If it belongs to another node, add --history none.".formatted(only.history())));
+        guessed.ifPresent(only -> report.found(
+                "The node's history id is lost, so the store's only history is used: %s. If it belongs to another node, add --history none."
+                        .formatted(only.history())));
         return guessed;
     }
 
     /** Returns whether the node may have required sign-in. If the users are lost, only other files can tell. */
     private boolean checkProtection() throws IOException {
         ShardDraft catalog = shards.get(0);
-        boolean isProtected = !catalog.isComplete() && (!catalog.image().rows(AccessState.ENTRIES).isEmpty() || disk.exists(root.resolve("security")) || disk.exists(root.resolve("audit")));
+        boolean isProtected = !catalog.isComplete()
+                && (!catalog.image().rows(AccessState.ENTRIES).isEmpty()
+                        || disk.exists(root.resolve("security"))
+                        || disk.exists(root.resolve("audit")));
         if (isProtected) {
-            report.todo("If no administrator can sign in, run 'mq secure --new-administrator --data-dir %s'.".formatted(root));
+            report.todo("If no administrator can sign in, run 'mq secure --new-administrator --data-dir %s'."
+                    .formatted(root));
         }
         isProtected |= !catalog.image().rows(AccessState.ENTRIES).isEmpty();
         if (isProtected && !context.configuration().isGiven(AccessSettings.SIGN_IN)) {
-            report.todo("The node had users, so it starts only with mq.access.sign-in set. Use its old settings, or run 'mq secure'.");
+            report.todo(
+                    "The node had users, so it starts only with mq.access.sign-in set. Use its old settings, or run 'mq secure'.");
         }
         return isProtected;
     }
 
     private List<Path> replacedFiles() {
         List<Path> paths = new ArrayList<>(List.of(root.resolve(CLUSTER_PROPERTIES), DataDirectory.raft(root)));
-        shards.stream().map(ShardDraft::directory).forEach(shard -> paths.addAll(List.of(shard.checkpoint(), shard.journal(), shard.incoming(), shard.outgoing())));
+        shards.stream()
+                .map(ShardDraft::directory)
+                .forEach(shard ->
+                        paths.addAll(List.of(shard.checkpoint(), shard.journal(), shard.incoming(), shard.outgoing())));
         return paths;
     }
 }

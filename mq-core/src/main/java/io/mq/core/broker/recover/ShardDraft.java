@@ -58,7 +58,12 @@ final class ShardDraft {
         void accept(T subject) throws IOException;
     }
 
-    ShardDraft(OverlayDisk disk, ShardDirectory directory, Readers readers, Optional<UUID> cluster, RecoveryReport report) {
+    ShardDraft(
+            OverlayDisk disk,
+            ShardDirectory directory,
+            Readers readers,
+            Optional<UUID> cluster,
+            RecoveryReport report) {
         this.disk = disk;
         this.directory = directory;
         this.readers = readers;
@@ -97,11 +102,14 @@ final class ShardDraft {
 
     void readCheckpoint() throws IOException {
         if (IncomingSnapshot.isAccepted(directory)) {
-            throw new StartupException(StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "shard %d was installing a snapshot from another node; start the node once to finish that, stop it, and run this command again. If %s is damaged, move it aside first, because the snapshot replaces it".formatted(number(), directory.checkpoint()));
+            throw new StartupException(
+                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    "shard %d was installing a snapshot from another node; start the node once to finish that, stop it, and run this command again. If %s is damaged, move it aside first, because the snapshot replaces it"
+                            .formatted(number(), directory.checkpoint()));
         }
         if (directory.diverged().read() > 0) {
-            found("this replica differed from the majority at index %d, so prefer another node or a snapshot".formatted(directory.diverged().read()));
+            found("this replica differed from the majority at index %d, so prefer another node or a snapshot"
+                    .formatted(directory.diverged().read()));
         }
         try {
             checkpoint = readers.checkpoints().read(directory.checkpoint());
@@ -110,7 +118,14 @@ final class ShardDraft {
             return;
         }
         image = checkpoint.map(Readers.Checkpoint::image).orElse(image);
-        found(checkpoint.map(read -> "the checkpoint at index %d %s".formatted(read.image().applied().index(), read.unreadable().isEmpty() ? "is readable" : "has unreadable tables " + read.unreadable())).orElse("the checkpoint is missing"));
+        found(checkpoint
+                .map(read -> "the checkpoint at index %d %s"
+                        .formatted(
+                                read.image().applied().index(),
+                                read.unreadable().isEmpty()
+                                        ? "is readable"
+                                        : "has unreadable tables " + read.unreadable()))
+                .orElse("the checkpoint is missing"));
     }
 
     /** @param fallback an earlier state of this shard, for use if the checkpoint is not whole */
@@ -130,23 +145,34 @@ final class ShardDraft {
                 damage = findJournalDamage(base);
             }
             damage.ifPresent(this::found);
-            isComplete = damage.isEmpty() && appliedIndex == lastIndex && (appliedIndex > 0 || directory.topicDirectories().isEmpty());
+            isComplete = damage.isEmpty()
+                    && appliedIndex == lastIndex
+                    && (appliedIndex > 0 || directory.topicDirectories().isEmpty());
         });
         found("%,d journal entries are replayed after index %d".formatted(appliedIndex - base, base));
         long exactIndex = appliedIndex;
-        checkpoint.filter(partial -> partial.image().applied().index() > appliedIndex).ifPresent(this::useReadableTables);
+        checkpoint
+                .filter(partial -> partial.image().applied().index() > appliedIndex)
+                .ifPresent(this::useReadableTables);
         if (!isComplete) {
             report.stateIncomplete(number(), exactIndex);
         }
     }
 
     private Optional<String> findJournalDamage(long base) throws IOException {
-        if (JournalInspection.newestFile(disk, directory.journal()) < Math.max(1, directory.lastStart().read())) {
+        if (JournalInspection.newestFile(disk, directory.journal())
+                < Math.max(1, directory.lastStart().read())) {
             // A restored node has no journal for its other shards until it first starts.
-            return number() > 0 && cluster.isEmpty() && disk.exists(directory.root().resolve("journal")) ? Optional.empty() : Optional.of("the journal is missing or outdated");
+            return number() > 0
+                            && cluster.isEmpty()
+                            && disk.exists(directory.root().resolve("journal"))
+                    ? Optional.empty()
+                    : Optional.of("the journal is missing or outdated");
         }
         // A sound journal need not reach back to an earlier state than the checkpoint.
-        return hasWholeCheckpoint() || appliedIndex > base ? JournalSalvage.findDamage(disk, directory.journal(), base) : Optional.empty();
+        return hasWholeCheckpoint() || appliedIndex > base
+                ? JournalSalvage.findDamage(disk, directory.journal(), base)
+                : Optional.empty();
     }
 
     private boolean tryReplay(ShardState state, List<Command<?>> commands) throws IOException {
@@ -196,7 +222,9 @@ final class ShardDraft {
             }
         };
         JournalSalvage.read(disk, directory.journal(), ascending);
-        return hasRaftLog() ? readers.raftLogs().read(directory, cluster, image.applied(), ascending) : Optional.empty();
+        return hasRaftLog()
+                ? readers.raftLogs().read(directory, cluster, image.applied(), ascending)
+                : Optional.empty();
     }
 
     void forEachStranded(Consumer<Command<?>> visitor) throws IOException {
@@ -229,7 +257,8 @@ final class ShardDraft {
         for (Map.Entry<PartitionId, LogState> log : image.rows(Logs.LOGS).entrySet()) {
             Topic topic = image.rows(Catalog.TOPICS).get(log.getKey().topicId());
             if (topic != null) {
-                Path file = LogRepair.segment(directory.partition(topic, log.getKey()), log.getValue().activeBase());
+                Path file = LogRepair.segment(
+                        directory.partition(topic, log.getKey()), log.getValue().activeBase());
                 if ((disk.exists(file) ? disk.size(file) : 0) < log.getValue().activeBytes()) {
                     disk.resize(file, log.getValue().activeBytes());
                 }

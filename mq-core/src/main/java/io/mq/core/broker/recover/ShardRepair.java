@@ -59,7 +59,15 @@ import java.util.stream.LongStream;
 final class ShardRepair {
 
     /** The stranded commands that mean the same whatever was lost before them. */
-    private static final Set<Class<?>> INDEPENDENT = Set.of(PutAccessEntryCommand.class, DeleteAccessEntryCommand.class, PutGroupRecordCommand.class, DeleteGroupRecordCommand.class, DeleteGroupCommand.class, SeekCommand.class, UseMasterKeyCommand.class, RaiseLevelCommand.class);
+    private static final Set<Class<?>> INDEPENDENT = Set.of(
+            PutAccessEntryCommand.class,
+            DeleteAccessEntryCommand.class,
+            PutGroupRecordCommand.class,
+            DeleteGroupRecordCommand.class,
+            DeleteGroupCommand.class,
+            SeekCommand.class,
+            UseMasterKeyCommand.class,
+            RaiseLevelCommand.class);
 
     private final OverlayDisk disk;
     private final ShardDraft shard;
@@ -85,19 +93,25 @@ final class ShardRepair {
         takeBatchesFromJournal();
         for (Map.Entry<PartitionId, LogRepair> log : logs.entrySet()) {
             // Queue state refers to side logs and dead letters, and must never find other messages at those offsets.
-            boolean isReferredTo = log.getKey().isSide() || topic(log.getKey()).name().endsWith(Names.DEAD_LETTER_SUFFIX);
+            boolean isReferredTo =
+                    log.getKey().isSide() || topic(log.getKey()).name().endsWith(Names.DEAD_LETTER_SUFFIX);
             results.put(log.getKey(), log.getValue().finish(!isReferredTo));
         }
         fitTables();
         shard.change(state -> {
             state.completeRecovery();
-            scheduled.forEach(batch -> state.delayIndexes().add(batch.log, batch.offsets.start(), (int) batch.offsets.count(), batch.dueAt));
+            scheduled.forEach(batch -> state.delayIndexes()
+                    .add(batch.log, batch.offsets.start(), (int) batch.offsets.count(), batch.dueAt));
             shard.forEachStranded(command -> applyStranded(state, command));
             results.forEach((log, result) -> forgetLostMessages(state, log, result));
-            report.scheduledKept(state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
+            report.scheduledKept(
+                    state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
         });
-        Map<PartitionId, List<Range>> rescheduled = scheduled.stream().collect(Collectors.groupingBy(Scheduled::log, Collectors.mapping(Scheduled::offsets, Collectors.toList())));
-        results.forEach((log, result) -> report.log(topic(log), log, result, shard.isComplete(), rescheduled.getOrDefault(log, List.of())));
+        Map<PartitionId, List<Range>> rescheduled = scheduled.stream()
+                .collect(Collectors.groupingBy(
+                        Scheduled::log, Collectors.mapping(Scheduled::offsets, Collectors.toList())));
+        results.forEach((log, result) ->
+                report.log(topic(log), log, result, shard.isComplete(), rescheduled.getOrDefault(log, List.of())));
         List<Path> unprotected = new ArrayList<>();
         for (PartitionId log : results.keySet()) {
             if (log.isSide() && (!shard.isComplete() || !isIntact(log) || !isIntact(log.main()))) {
@@ -109,7 +123,9 @@ final class ShardRepair {
 
     private boolean isIntact(PartitionId log) {
         LogRepair.Result result = results.get(log);
-        return result == null || (result.lost().isEmpty() && result.state().end() == result.recorded().end());
+        return result == null
+                || (result.lost().isEmpty()
+                        && result.state().end() == result.recorded().end());
     }
 
     private Topic topic(PartitionId log) {
@@ -122,13 +138,28 @@ final class ShardRepair {
 
     private void scan(Map<PartitionId, List<TieredSegment>> objects) throws IOException {
         StateImage image = shard.image();
-        Set<Integer> withKey = image.rows(TopicKeys.KEYS).values().stream().map(TopicKey::topicId).collect(Collectors.toSet());
+        Set<Integer> withKey = image.rows(TopicKeys.KEYS).values().stream()
+                .map(TopicKey::topicId)
+                .collect(Collectors.toSet());
         for (Topic topic : Catalog.topicsOf(image)) {
-            for (PartitionId id : topic.logs().filter(log -> topic.shardOf(log.main().partition()) == shard.number()).toList()) {
-                LogRepair log = new LogRepair(disk, shard.directory().partition(topic, id), topic.segmentBytes(), image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW));
+            for (PartitionId id : topic.logs()
+                    .filter(log -> topic.shardOf(log.main().partition()) == shard.number())
+                    .toList()) {
+                LogRepair log = new LogRepair(
+                        disk,
+                        shard.directory().partition(topic, id),
+                        topic.segmentBytes(),
+                        image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW));
                 log.scan(this::hasKey);
-                List<TieredSegment> listed = objects.getOrDefault(id, List.of()).stream().filter(object -> !object.isEncrypted() || withKey.contains(topic.id())).toList();
-                log.useTiered(listed.stream().filter(object -> !shard.isComplete() || object.equals(image.rows(Logs.TIERED).get(object.place()))).toList(), shard.hasWholeCheckpoint());
+                List<TieredSegment> listed = objects.getOrDefault(id, List.of()).stream()
+                        .filter(object -> !object.isEncrypted() || withKey.contains(topic.id()))
+                        .toList();
+                log.useTiered(
+                        listed.stream()
+                                .filter(object -> !shard.isComplete()
+                                        || object.equals(image.rows(Logs.TIERED).get(object.place())))
+                                .toList(),
+                        shard.hasWholeCheckpoint());
                 logs.put(id, log);
             }
         }
@@ -136,22 +167,27 @@ final class ShardRepair {
             if (command instanceof AdvanceLogStartCommand advance && logs.containsKey(advance.partition())) {
                 logs.get(advance.partition()).expireBefore(advance.logStart());
             } else if (command instanceof PlacedAppendCommand placed && logs.containsKey(placed.partition())) {
-                logs.get(placed.partition()).reached(RecordBatch.wrap(placed.header()).nextOffset());
+                logs.get(placed.partition())
+                        .reached(RecordBatch.wrap(placed.header()).nextOffset());
             }
         });
     }
 
     /** Reads the journal twice, so that only the missing batches are held in memory. */
     private void takeBatchesFromJournal() throws IOException {
-        Set<PartitionId> suspect = logs.keySet().stream().filter(log -> !shard.isComplete() || !logs.get(log).missing().isEmpty()).collect(Collectors.toSet());
+        Set<PartitionId> suspect = logs.keySet().stream()
+                .filter(log -> !shard.isComplete() || !logs.get(log).missing().isEmpty())
+                .collect(Collectors.toSet());
         if (suspect.isEmpty()) {
             return;
         }
-        Function<Command<?>, Optional<JournaledBatch>> batchOf = command -> JournaledBatch.of(command).filter(found -> suspect.contains(found.log()) && hasKey(found.batch()));
+        Function<Command<?>, Optional<JournaledBatch>> batchOf = command ->
+                JournaledBatch.of(command).filter(found -> suspect.contains(found.log()) && hasKey(found.batch()));
         Map<PartitionId, BatchMatcher> matchers = new HashMap<>();
         Deque<BatchMatcher.Journaled> matches = new ArrayDeque<>();
-        shard.read((index, commands) -> commands.forEach(command -> batchOf.apply(command).ifPresent(found ->
-                matches.add(matchers.computeIfAbsent(found.log(), log -> new BatchMatcher()).add(found.batch(), index <= shard.appliedIndex())))));
+        shard.read((index, commands) -> commands.forEach(command -> batchOf.apply(command)
+                .ifPresent(found -> matches.add(matchers.computeIfAbsent(found.log(), log -> new BatchMatcher())
+                        .add(found.batch(), index <= shard.appliedIndex())))));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()));
         }
@@ -165,15 +201,23 @@ final class ShardRepair {
                 if (match.isMissing()) {
                     logs.get(found.get().log()).insert(found.get().batch(), match.offset());
                 }
-                if (command instanceof ScheduleCommand schedule && index > shard.appliedIndex() && match.offset() >= 0) {
-                    scheduled.add(new Scheduled(schedule.log(), new Range(match.offset(), match.offset() + schedule.batch().count()), schedule.dueAt()));
+                if (command instanceof ScheduleCommand schedule
+                        && index > shard.appliedIndex()
+                        && match.offset() >= 0) {
+                    scheduled.add(new Scheduled(
+                            schedule.log(),
+                            new Range(
+                                    match.offset(),
+                                    match.offset() + schedule.batch().count()),
+                            schedule.dueAt()));
                 }
             }
         });
     }
 
     private void fitTables() {
-        results.entrySet().removeIf(log -> log.getKey().isSide() && log.getValue().state().end() == 0);
+        results.entrySet()
+                .removeIf(log -> log.getKey().isSide() && log.getValue().state().end() == 0);
         shard.edit(Logs.LOGS, rows -> {
             rows.clear();
             results.forEach((log, result) -> rows.put(log, result.state()));
@@ -183,21 +227,40 @@ final class ShardRepair {
             results.values().forEach(result -> result.tiered().forEach(object -> rows.put(object.place(), object)));
         });
         shard.edit(FeatureLevel.NUMBERS, rows -> LogGap.replaceAll(rows, gaps()));
-        shard.edit(Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));
+        shard.edit(
+                Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));
         shard.edit(GroupOffsets.OFFSETS, rows -> {
             rows.keySet().removeIf(key -> !results.containsKey(key.partition()));
-            rows.replaceAll((key, old) -> new GroupOffset(key.group(), key.partition(), clamp(key.partition(), old.offset()), old.metadata(), old.committedAt()));
+            rows.replaceAll((key, old) -> new GroupOffset(
+                    key.group(),
+                    key.partition(),
+                    clamp(key.partition(), old.offset()),
+                    old.metadata(),
+                    old.committedAt()));
         });
-        shard.edit(Generations.LATEST, rows -> rows.keySet().retainAll(shard.image().rows(GroupOffsets.OFFSETS).keySet()));
-        shard.edit(ProducerStates.SEQUENCES, rows -> rows.keySet().removeIf(key -> !results.containsKey(key.partition()) || hasShrunk(key.partition()) || !shard.image().rows(ProducerStates.PRODUCERS).containsKey(key.producerId())));
+        shard.edit(
+                Generations.LATEST,
+                rows -> rows.keySet()
+                        .retainAll(shard.image().rows(GroupOffsets.OFFSETS).keySet()));
+        shard.edit(
+                ProducerStates.SEQUENCES,
+                rows -> rows.keySet()
+                        .removeIf(key -> !results.containsKey(key.partition())
+                                || hasShrunk(key.partition())
+                                || !shard.image().rows(ProducerStates.PRODUCERS).containsKey(key.producerId())));
         shard.edit(DelayIndexes.PAGES, rows -> rows.keySet().removeIf(page -> !results.containsKey(page.partition())));
-        shard.edit(TopicKeys.KEYS, rows -> rows.values().removeIf(key -> !shard.image().rows(Catalog.TOPICS).containsKey(key.topicId())));
+        shard.edit(
+                TopicKeys.KEYS,
+                rows -> rows.values()
+                        .removeIf(key -> !shard.image().rows(Catalog.TOPICS).containsKey(key.topicId())));
     }
 
     private List<LogGap> gaps() {
         List<LogGap> gaps = new ArrayList<>();
         results.forEach((log, result) -> result.lost().stream()
-                .filter(lost -> !log.isSide() && lost.end() > result.state().start() && lost.start() < result.state().end())
+                .filter(lost -> !log.isSide()
+                        && lost.end() > result.state().start()
+                        && lost.start() < result.state().end())
                 .forEach(lost -> gaps.add(new LogGap(log, lost.start(), lost.end()))));
         return gaps;
     }
@@ -207,7 +270,9 @@ final class ShardRepair {
     }
 
     private boolean hasShrunk(PartitionId log) {
-        return results.get(log).lost().stream().anyMatch(lost -> lost.end() > results.get(log).state().end() && lost.start() < results.get(log).recorded().end());
+        return results.get(log).lost().stream()
+                .anyMatch(lost -> lost.end() > results.get(log).state().end()
+                        && lost.start() < results.get(log).recorded().end());
     }
 
     /** A queue without a backlog starts again at its oldest unsettled message. */
@@ -216,16 +281,21 @@ final class ShardRepair {
         if (oldest == null || !results.containsKey(log)) {
             return false;
         }
-        boolean isKept = !hasShrunk(log) && !hasLostStart(log, oldest.offset()) && !hasLostStart(log.side(SideLogKind.KEPT), 0);
+        boolean isKept =
+                !hasShrunk(log) && !hasLostStart(log, oldest.offset()) && !hasLostStart(log.side(SideLogKind.KEPT), 0);
         if (!isKept) {
-            report.lost("The queue state of group '%s' in %s/%d. The group reads the partition again from its oldest unsettled message. Edits, and messages that it kept beyond retention, are not delivered.".formatted(group, topic(log).name(), log.partition()));
+            report.lost(
+                    "The queue state of group '%s' in %s/%d. The group reads the partition again from its oldest unsettled message. Edits, and messages that it kept beyond retention, are not delivered."
+                            .formatted(group, topic(log).name(), log.partition()));
         }
         return isKept;
     }
 
     private boolean hasLostStart(PartitionId log, long firstNeeded) {
         LogRepair.Result result = results.get(log);
-        return result != null && result.state().start() > Math.max(firstNeeded, result.recorded().start());
+        return result != null
+                && result.state().start()
+                        > Math.max(firstNeeded, result.recorded().start());
     }
 
     private void applyStranded(ShardState state, Command<?> command) {
@@ -235,9 +305,23 @@ final class ShardRepair {
             // Batches from the journal may have lower offsets than before, so a commit must not skip them.
             LogRepair.Result log = results.get(commit.partition());
             long offset = Math.min(commit.offset(), log.state().end() - log.fromJournal());
-            ShardDraft.apply(state, new CommitOffsetCommand(commit.group(), commit.partition(), offset, commit.metadata(), commit.committedAt(), OptionalLong.empty()));
+            ShardDraft.apply(
+                    state,
+                    new CommitOffsetCommand(
+                            commit.group(),
+                            commit.partition(),
+                            offset,
+                            commit.metadata(),
+                            commit.committedAt(),
+                            OptionalLong.empty()));
         } else if (command instanceof ConfigureGroupCommand configure) {
-            ShardDraft.apply(state, new ConfigureGroupCommand(configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));
+            ShardDraft.apply(
+                    state,
+                    new ConfigureGroupCommand(
+                            configure.group(),
+                            state.groups().settings(configure.group()),
+                            configure.settings(),
+                            configure.now()));
         } else if (command instanceof UnscheduleCommand due) {
             due.messages().forEach(message -> unschedule(state, message));
         }
@@ -246,15 +330,19 @@ final class ShardRepair {
     private void forgetLostMessages(ShardState state, PartitionId log, LogRepair.Result result) {
         for (DelayIndex index : state.delayIndexes().of(log.main())) {
             if (index.log().equals(log)) {
-                result.lost().forEach(lost -> LongStream.range(Math.max(lost.start(), index.firstWaiting()), lost.end()).forEach(offset -> unschedule(state, new Place(log, offset))));
+                result.lost()
+                        .forEach(lost -> LongStream.range(Math.max(lost.start(), index.firstWaiting()), lost.end())
+                                .forEach(offset -> unschedule(state, new Place(log, offset))));
             }
         }
         if (hasLostStart(log, 0)) {
-            ShardDraft.apply(state, new AdvanceLogStartCommand(log, result.state().start()));
+            ShardDraft.apply(
+                    state, new AdvanceLogStartCommand(log, result.state().start()));
         }
     }
 
     private static void unschedule(ShardState state, Place message) {
-        ShardDraft.apply(state, new UnscheduleCommand(message.log().main(), List.of(message), Optional.empty(), List.of()));
+        ShardDraft.apply(
+                state, new UnscheduleCommand(message.log().main(), List.of(message), Optional.empty(), List.of()));
     }
 }

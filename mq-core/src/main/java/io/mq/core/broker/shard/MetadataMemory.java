@@ -1,7 +1,7 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.access.AccessEntry;
+import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.Command;
@@ -83,7 +83,10 @@ public final class MetadataMemory {
                     + shard.access().policy().heapBytes()
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
-            bytes += shard.logs().all().stream().mapToLong(log -> log.tier().count()).sum() * TIERED_SEGMENT_BYTES;
+            bytes += shard.logs().all().stream()
+                            .mapToLong(log -> log.tier().count())
+                            .sum()
+                    * TIERED_SEGMENT_BYTES;
         }
         bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
         storedBytes.addAndGet(bytes - before);

@@ -134,8 +134,10 @@ public record ShardConsistency(ShardDirectory directory, boolean hasLocalJournal
     private StartupException refusal(String finding, Throwable cause) {
         return new StartupException(
                 StartupFailure.CORRUPT_DATA,
-                finding + "; nothing was deleted. Restore any files that were moved or replaced. If that is impossible: "
-                        + CorruptFileException.ADVICE.replace("DIR", directory.root().toString()),
+                finding
+                        + "; nothing was deleted. Restore any files that were moved or replaced. If that is impossible: "
+                        + CorruptFileException.ADVICE.replace(
+                                "DIR", directory.root().toString()),
                 cause);
     }
 }

@@ -27,7 +27,8 @@ final class SegmentEvictor {
     private record Candidate(TieredLog log, TieredSegment segment) {}
 
     /** @param missingDiskBytes how much more disk space should be free; negative if there is enough */
-    SegmentEvictor(Shards shards, TierStore store, TierAudit audit, LongSupplier missingDiskBytes, InstantSource clock) {
+    SegmentEvictor(
+            Shards shards, TierStore store, TierAudit audit, LongSupplier missingDiskBytes, InstantSource clock) {
         this.shards = shards;
         this.store = store;
         this.audit = audit;

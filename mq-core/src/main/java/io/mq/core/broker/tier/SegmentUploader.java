@@ -1,9 +1,11 @@
 package io.mq.core.broker.tier;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
@@ -11,8 +13,11 @@ import io.mq.core.file.DiskFile;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.storage.LogTier;
+import io.mq.core.storage.LogTier.Pending;
 import io.mq.core.storage.SegmentRange;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
@@ -27,11 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import io.mq.core.storage.LogTier.Pending;
-import io.mq.batch.RecordBatch;
-import io.mq.core.error.Failures;
 
 /**
  * Uploads the complete segments of the shards that this node leads, and then records them in the state. Uploads run in
@@ -89,7 +89,8 @@ final class SegmentUploader {
                 damage = known.cause;
                 pending = pending.subList(0, pending.indexOf(known.segment));
             }
-            turns.add(Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
+            turns.add(
+                    Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
         }
         upload(turns);
         if (damage != null) {
@@ -98,7 +99,9 @@ final class SegmentUploader {
     }
 
     private boolean mayUpload(TieredLog log) {
-        return log.shard().leadership().isLeading() && log.shard().hasLevel(FeatureLevels.RELEASE_0_4) && store.hasHistory();
+        return log.shard().leadership().isLeading()
+                && log.shard().hasLevel(FeatureLevels.RELEASE_0_4)
+                && store.hasHistory();
     }
 
     private void upload(Deque<Map.Entry<TieredLog, Iterator<Pending>>> turns) throws IOException {
@@ -122,12 +125,14 @@ final class SegmentUploader {
             }
         } finally {
             // Otherwise uploads to a hanging store would pile up with each retry.
-            running.forEach(upload -> upload.result.exceptionally(e -> Optional.empty()).join());
+            running.forEach(
+                    upload -> upload.result.exceptionally(e -> Optional.empty()).join());
         }
     }
 
     private boolean awaitsEncryption(TieredLog log, Pending segment) {
-        boolean encrypts = hasMasterKey || log.shard().state().keys().masterKeyId().isPresent();
+        boolean encrypts =
+                hasMasterKey || log.shard().state().keys().masterKeyId().isPresent();
         return encrypts && log.tier().isPlain(segment);
     }
 
@@ -184,7 +189,11 @@ final class SegmentUploader {
         try {
             Optional<TieredSegment> segment = upload.result.join();
             return segment.isPresent()
-                    && upload.log.shard().journal().submit(new AddTieredSegmentCommand(segment.get())).join();
+                    && upload.log
+                            .shard()
+                            .journal()
+                            .submit(new AddTieredSegmentCommand(segment.get()))
+                            .join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof BrokerException refusal && refusal.reason() != Reason.LIMIT_REACHED) {
                 // The topic was deleted, the journal is busy, or the leader has changed.

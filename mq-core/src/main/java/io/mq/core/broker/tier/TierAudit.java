@@ -67,7 +67,8 @@ final class TierAudit {
             comparedAt = start;
         }
         missing.removeIf(segment -> !isRetained(segment));
-        missingExample = missing.isEmpty() ? "" : store.location(missing.iterator().next());
+        missingExample =
+                missing.isEmpty() ? "" : store.location(missing.iterator().next());
         missingObjects = new HashSet<>(missing);
     }
 
@@ -119,7 +120,9 @@ final class TierAudit {
     }
 
     private boolean isRetained(TieredSegment segment) {
-        return state.log(segment.partition()).flatMap(log -> log.tier().find(segment.baseOffset())).isPresent();
+        return state.log(segment.partition())
+                .flatMap(log -> log.tier().find(segment.baseOffset()))
+                .isPresent();
     }
 
     int missingObjects() {

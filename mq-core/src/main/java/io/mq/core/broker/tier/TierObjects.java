@@ -5,13 +5,13 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.Logs;
 import io.mq.core.state.StateImage;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import io.mq.core.state.Logs;
 
 /** Tells snapshots and the cleanup of the object store which objects tiered storage needs. */
 public final class TierObjects {
@@ -41,10 +41,11 @@ public final class TierObjects {
         }
         // Check again between commands. The first check may have seen a change that is not durable yet, or the empty
         // state of a replica that is installing a snapshot.
-        return shards.all().stream().allMatch(shard -> shard.journal()
-                .view(applied -> shard.journal().isHealthy() && isDeadIn(shard, object.get()))
-                .exceptionally(failure -> false)
-                .join());
+        return shards.all().stream()
+                .allMatch(shard -> shard.journal()
+                        .view(applied -> shard.journal().isHealthy() && isDeadIn(shard, object.get()))
+                        .exceptionally(failure -> false)
+                        .join());
     }
 
     private static boolean isDeadIn(Shard shard, TieredSegment object) {

@@ -1,20 +1,20 @@
 package io.mq.core.broker.tier;
 
 import io.mq.core.broker.maintenance.BrokerMaintenance;
-import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.storage.SegmentCache;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import io.mq.core.objectstore.History;
-import io.mq.core.objectstore.ObjectStore;
 
 /** The tiered segments of this cluster's history in the object store. Thread-safe; calls block on the store. */
 final class TierStore {
@@ -48,7 +48,10 @@ final class TierStore {
     }
 
     void upload(TieredSegment segment, DiskFile file) throws IOException {
-        call(() -> store.put(history().key(segment.objectName()), segment.bytes(), () -> new DiskFileInput(file, 0, segment.bytes())));
+        call(() -> store.put(
+                history().key(segment.objectName()),
+                segment.bytes(),
+                () -> new DiskFileInput(file, 0, segment.bytes())));
         uploadedBytes.add(segment.bytes());
     }
 
@@ -68,7 +71,8 @@ final class TierStore {
         int nameStart = history.key("").length();
         call(() -> store.list(
                 history.key(TieredSegment.PREFIX),
-                (key, bytes) -> TieredSegment.parse(key.substring(nameStart), bytes).ifPresent(visitor)));
+                (key, bytes) ->
+                        TieredSegment.parse(key.substring(nameStart), bytes).ifPresent(visitor)));
     }
 
     private void call(BrokerMaintenance.Task call) throws IOException {

@@ -2,10 +2,10 @@ package io.mq.core.broker.tier;
 
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A periodic task of tiered storage. Its failure is a health problem until it succeeds again. Retries back off, so that

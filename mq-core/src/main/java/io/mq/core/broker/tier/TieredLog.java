@@ -3,11 +3,11 @@ package io.mq.core.broker.tier;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
 import io.mq.core.storage.LogTier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import io.mq.core.message.Topic;
 
 /** A partition of a topic that has a local retention. Side logs are never tiered. */
 record TieredLog(Shard shard, Topic topic, PartitionId id, LogTier tier) {
@@ -18,7 +18,10 @@ record TieredLog(Shard shard, Topic topic, PartitionId id, LogTier tier) {
             for (Topic topic : shard.state().catalog().topics()) {
                 for (int i = 0; isTiered(topic) && i < topic.partitions(); i++) {
                     PartitionId id = topic.partition(i);
-                    shard.state().logs().find(id).ifPresent(log -> all.add(new TieredLog(shard, topic, id, log.tier())));
+                    shard.state()
+                            .logs()
+                            .find(id)
+                            .ifPresent(log -> all.add(new TieredLog(shard, topic, id, log.tier())));
                 }
             }
         }

@@ -6,6 +6,7 @@ import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentCache;
 import io.mq.core.storage.SegmentLog;
@@ -24,7 +25,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import io.mq.core.objectstore.ObjectStore;
 
 /**
  * Runs tiered storage on a node. Everything that calls the object store has its own threads, so a slow store delays
@@ -116,7 +116,10 @@ public final class Tiering implements Closeable {
                 parts.audit,
                 () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes(),
                 platform.clock());
-        repeat(scheduler("mq-tier-uploader"), "tiered storage cannot upload, so the disk fills up", uploader::uploadAll);
+        repeat(
+                scheduler("mq-tier-uploader"),
+                "tiered storage cannot upload, so the disk fills up",
+                uploader::uploadAll);
         repeat(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", evictor::evictDue);
         repeat(maintenance, "tiered storage is stuck", parts.store::requireResponsive);
         ScheduledExecutorService auditThread = scheduler("mq-tier-audit");
@@ -130,20 +133,23 @@ public final class Tiering implements Closeable {
         }
         List<TieredLog> wanted = TieredLog.all(shards);
         if (!wanted.isEmpty()) {
-            throw new IOException("topic '%s' has a local retention; remove it, or set mq.store.url and restart this node"
-                    .formatted(wanted.get(0).topic().name()));
+            throw new IOException(
+                    "topic '%s' has a local retention; remove it, or set mq.store.url and restart this node"
+                            .formatted(wanted.get(0).topic().name()));
         }
     }
 
     private void repeat(ScheduledExecutorService scheduler, String consequence, BrokerMaintenance.Task work) {
         TierTask task = new TierTask(consequence, work, scheduler::isShutdown);
         tasks.add(task);
-        BrokerMaintenance.repeat(scheduler, "tiered storage", connected.isPresent() ? INTERVAL : Duration.ofSeconds(1), task::run);
+        BrokerMaintenance.repeat(
+                scheduler, "tiered storage", connected.isPresent() ? INTERVAL : Duration.ofSeconds(1), task::run);
     }
 
     private ScheduledThreadPoolExecutor scheduler(String name) {
         // A download that outlasts the broker still submits a task.
-        var scheduler = new ScheduledThreadPoolExecutor(1, BrokerThreads.named(name), new ThreadPoolExecutor.DiscardPolicy());
+        var scheduler =
+                new ScheduledThreadPoolExecutor(1, BrokerThreads.named(name), new ThreadPoolExecutor.DiscardPolicy());
         threads.add(scheduler);
         return scheduler;
     }
@@ -151,7 +157,12 @@ public final class Tiering implements Closeable {
     /** Creates a pool whose user limits the number of tasks. */
     private ExecutorService pool(String name, int size) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                size, size, IDLE_THREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS, new LinkedBlockingQueue<>(), BrokerThreads.named(name));
+                size,
+                size,
+                IDLE_THREAD_TIMEOUT.toSeconds(),
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                BrokerThreads.named(name));
         pool.allowCoreThreadTimeOut(true);
         threads.add(pool);
         return pool;

@@ -1,12 +1,12 @@
 package io.mq.core.broker.topic;
 
-import io.mq.core.message.Topic;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Topic;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -20,7 +20,8 @@ public record TopicDescription(Topic topic, List<PartitionDescription> partition
      * @param localBytes the size of the segments on this node's disk
      * @param tieredBytes the size of the segments in the object store
      */
-    public record PartitionDescription(int partition, long start, long end, long bytes, long localBytes, long tieredBytes) {}
+    public record PartitionDescription(
+            int partition, long start, long end, long bytes, long localBytes, long tieredBytes) {}
 
     /** Returns the number of retained messages in all partitions. */
     public long messages() {

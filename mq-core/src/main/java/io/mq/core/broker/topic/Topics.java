@@ -182,8 +182,13 @@ public final class Topics {
         for (int i = 0; i < topic.partitions(); i++) {
             Optional<SegmentLog> log = state.log(topic.partition(i));
             int partition = i;
-            log.ifPresent(
-                    l -> partitions.add(new PartitionDescription(partition, l.start(), l.end(), l.sizeInBytes(), localBytes(l), l.tier().bytes())));
+            log.ifPresent(l -> partitions.add(new PartitionDescription(
+                    partition,
+                    l.start(),
+                    l.end(),
+                    l.sizeInBytes(),
+                    localBytes(l),
+                    l.tier().bytes())));
             for (DelayIndex delayIndex : state.delayIndexes(topic, partition)) {
                 scheduled += delayIndex.waiting();
             }

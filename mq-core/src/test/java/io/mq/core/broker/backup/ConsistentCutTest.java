@@ -1,5 +1,7 @@
 package io.mq.core.broker.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.shard.RaftJournalSource;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
@@ -24,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the cut on one node with two shards. Time passes only when a test advances the clock. */
 class ConsistentCutTest {
@@ -51,7 +52,8 @@ class ConsistentCutTest {
                     return member;
                 },
                 Thread::new);
-        ShardData data = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore(), journals).data();
+        ShardData data = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore(), journals)
+                .data();
         data.journal().submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
         return new Shard(number, data, Leadership.ALONE);
     }
@@ -71,7 +73,9 @@ class ConsistentCutTest {
     private CompletableFuture<Boolean> commandAfterCutInFirstShard() throws InterruptedException {
         var unused = submitCut(0, 1);
         CompletableFuture<Boolean> later = shards.get(0).journal().submit(new BarrierCommand());
-        assertThat(readings.tryAcquire(20, 1, TimeUnit.MINUTES)).as("the shard waits").isTrue();
+        assertThat(readings.tryAcquire(20, 1, TimeUnit.MINUTES))
+                .as("the shard waits")
+                .isTrue();
         assertThat(later).isNotDone();
         return later;
     }
@@ -96,7 +100,9 @@ class ConsistentCutTest {
         assertThat(cut.take(1, LONG)).isEmpty();
 
         nanosPerReading.set(0);
-        assertThat(cut.take(2, LONG).orElseThrow()).hasSize(2).allSatisfy(checkpoint -> checkpoint.files().close());
+        assertThat(cut.take(2, LONG).orElseThrow())
+                .hasSize(2)
+                .allSatisfy(checkpoint -> checkpoint.files().close());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mq.core.broker.backup;
 
 import static org.awaitility.Awaitility.await;
+
 import io.mq.core.backup.SnapshotJob;
 import java.time.Duration;
 
@@ -10,7 +11,11 @@ public final class SnapshotJobs {
     private SnapshotJobs() {}
 
     public static SnapshotJob finished(Snapshots snapshots, SnapshotJob started) {
-        return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(5))
-                .until(() -> snapshots.job(started.id()), job -> job.state() == SnapshotJob.State.SUCCEEDED || job.error().isPresent());
+        return await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
+                .until(
+                        () -> snapshots.job(started.id()),
+                        job -> job.state() == SnapshotJob.State.SUCCEEDED
+                                || job.error().isPresent());
     }
 }

@@ -1,8 +1,9 @@
 package io.mq.core.broker.backup;
 
-import io.mq.core.broker.tier.TierObjects;
-import io.mq.core.message.TopicConfig;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
 import io.mq.core.backup.SnapshotId;
@@ -11,8 +12,10 @@ import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.backup.SnapshotVerifier;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
@@ -35,8 +38,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Creates, verifies and prunes the snapshots of a running broker. */
 class SnapshotsTest {
@@ -89,7 +90,9 @@ class SnapshotsTest {
     }
 
     private static String firstPart(Manifest manifest) {
-        return manifest.id().history().key(segments(manifest).get(0).parts().get(0).name());
+        return manifest.id()
+                .history()
+                .key(segments(manifest).get(0).parts().get(0).name());
     }
 
     private Path file(Manifest.Segment segment) {
@@ -100,14 +103,17 @@ class SnapshotsTest {
         assertThat(segments(manifest)).isNotEmpty();
         for (Manifest.Segment segment : segments(manifest)) {
             ByteArrayOutputStream joined = new ByteArrayOutputStream();
-            segment.parts().forEach(part -> joined.writeBytes(store.objects.get(manifest.id().history().key(part.name()))));
+            segment.parts()
+                    .forEach(part -> joined.writeBytes(
+                            store.objects.get(manifest.id().history().key(part.name()))));
             assertThat(joined.toByteArray()).isEqualTo(Files.readAllBytes(file(segment)));
         }
     }
 
     private void assertAllListedAreSound() throws IOException {
         for (SnapshotSummary listed : repository.list().snapshots()) {
-            assertThat(SnapshotVerifier.verify(store, repository.read(listed.id()), true, Progress.NONE)).isEmpty();
+            assertThat(SnapshotVerifier.verify(store, repository.read(listed.id()), true, Progress.NONE))
+                    .isEmpty();
         }
     }
 
@@ -150,7 +156,8 @@ class SnapshotsTest {
         }
         Manifest last = create();
         assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).isNotEmpty();
-        assertThat(last.id().history().list(store, "")).containsOnlyKeys(last.objects().map(StoredObject::name).toList());
+        assertThat(last.id().history().list(store, ""))
+                .containsOnlyKeys(last.objects().map(StoredObject::name).toList());
         assertEqualsLocalFiles(last);
         assertThat(snapshots().status().problem()).isEmpty();
     }
@@ -194,7 +201,10 @@ class SnapshotsTest {
         create();
         String lost = firstPart(create());
         store.objects.remove(lost);
-        assertThat(finished(snapshots().verify(Optional.empty(), false)).problems()).singleElement().asString().contains(lost);
+        assertThat(finished(snapshots().verify(Optional.empty(), false)).problems())
+                .singleElement()
+                .asString()
+                .contains(lost);
         assertThat(failure(snapshots().prune(OptionalInt.of(1)))).hasMessageContaining("nothing was pruned");
         assertEqualsLocalFiles(create());
     }
@@ -242,7 +252,8 @@ class SnapshotsTest {
         await().atMost(SOON).pollInterval(Duration.ofMillis(700)).untilAsserted(() -> {
             create();
             finished(snapshots().prune(OptionalInt.of(1)));
-            assertThat(store.objects.values()).noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(PAYLOAD));
+            assertThat(store.objects.values())
+                    .noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(PAYLOAD));
         });
         assertEqualsLocalFiles(create());
     }
@@ -260,14 +271,16 @@ class SnapshotsTest {
         History history = create().id().history();
         fixture.set("mq.snapshot.interval", "1h").set("mq.snapshot.keep", "1").restart();
         fixture.passTime(Duration.ofHours(1));
-        await().atMost(SOON).untilAsserted(() -> assertThat(repository.ids(history)).containsExactly(new SnapshotId(history, 2)));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(repository.ids(history)).containsExactly(new SnapshotId(history, 2)));
     }
 
     @Test
     void hangingStoreDoesNotBlockPublishingAndWaitingJobsAreLimited() {
         CompletableFuture<Void> reachable = new CompletableFuture<>();
         store.hook = (method, key) -> reachable.join();
-        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(i -> snapshots().create(false))).hasMessageContaining("at most 8");
+        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(i -> snapshots().create(false)))
+                .hasMessageContaining("at most 8");
         publish(1);
         reachable.complete(null);
     }
@@ -289,12 +302,16 @@ class SnapshotsTest {
     @Test
     void lostTieredSegmentStopsNeitherSnapshotsNorPruningAndItsLastCopyIsKept() throws IOException {
         fixture.set("mq.checkpoint.interval", "100ms").restart();
-        fixture.broker().topics().create("tiered", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1))).join();
+        fixture.broker()
+                .topics()
+                .create("tiered", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1)))
+                .join();
         fixture.publish("tiered", "a".repeat(65_000));
         SnapshotId withCopy = create().id();
         fixture.publish("tiered", PAYLOAD);
         await().atMost(SOON).until(() -> !TierObjects.of(fixture.store().load()).isEmpty());
-        String lost = withCopy.history().key(create().tiered().findFirst().orElseThrow().name());
+        String lost = withCopy.history()
+                .key(create().tiered().findFirst().orElseThrow().name());
         byte[] content = store.objects.remove(lost);
 
         SnapshotId incomplete = create().id();

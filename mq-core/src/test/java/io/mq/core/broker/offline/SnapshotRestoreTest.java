@@ -1,22 +1,33 @@
 package io.mq.core.broker.offline;
 
+import static io.mq.batch.Records.record;
+import static io.mq.core.broker.offline.SampleSnapshot.KEY;
+import static io.mq.core.broker.offline.SampleSnapshot.KEY_SETTING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.batch.RecordBatch;
-import io.mq.core.broker.recover.Readers;
-import io.mq.core.broker.recover.Recovery;
-import io.mq.core.error.BrokerException;
-import io.mq.core.message.Due;
+import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.backup.SnapshotSummary;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.recover.Readers;
+import io.mq.core.broker.recover.Recovery;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.Configuration;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.message.Due;
 import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.state.StateImage;
 import io.mq.core.storage.DataDirectory;
@@ -47,17 +58,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import static io.mq.batch.Records.record;
-import static io.mq.core.broker.offline.SampleSnapshot.KEY;
-import static io.mq.core.broker.offline.SampleSnapshot.KEY_SETTING;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.core.backup.Manifest;
-import io.mq.core.broker.Broker;
-import io.mq.core.objectstore.History;
-import io.mq.core.file.SimulatedDisk.Survival;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores snapshots, mostly from the recorded store in format 1 and onto a simulated disk. */
@@ -109,9 +109,17 @@ class SnapshotRestoreTest {
 
     private StoredSnapshots snapshots() {
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
-        BrokerPlatform platform = new BrokerPlatform(disk, real.clock(), real.nanoClock(), real.random(), () -> "restored-node", real.listener(), real.leadership());
+        BrokerPlatform platform = new BrokerPlatform(
+                disk,
+                real.clock(),
+                real.nanoClock(),
+                real.random(),
+                () -> "restored-node",
+                real.listener(),
+                real.leadership());
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        return new StoredSnapshots(new OfflineContext(configuration(), platform, directory -> node.store(), out, out, path -> {}), store);
+        return new StoredSnapshots(
+                new OfflineContext(configuration(), platform, directory -> node.store(), out, out, path -> {}), store);
     }
 
     private void restore(String id) throws IOException {
@@ -126,14 +134,25 @@ class SnapshotRestoreTest {
         List<Path> files = disk.files();
         Set<String> keys = Set.copyOf(store.objects.keySet());
 
-        assertThatThrownBy(() -> restore(id)).hasMessageContaining(text).isInstanceOfSatisfying(StartupException.class, e -> assertThat(e.failure()).isEqualTo(failure));
+        assertThatThrownBy(() -> restore(id))
+                .hasMessageContaining(text)
+                .isInstanceOfSatisfying(
+                        StartupException.class, e -> assertThat(e.failure()).isEqualTo(failure));
 
         assertThat(disk.files()).isEqualTo(files);
         assertThat(store.objects).containsOnlyKeys(keys);
     }
 
     private String partKey(int segment) {
-        return newest.id().history().key(newest.shards().get(0).segments().get(segment).parts().get(0).name());
+        return newest.id()
+                .history()
+                .key(newest.shards()
+                        .get(0)
+                        .segments()
+                        .get(segment)
+                        .parts()
+                        .get(0)
+                        .name());
     }
 
     private void publishManifest(SnapshotId id, Instant time, List<Manifest.ShardFiles> shards) throws IOException {
@@ -144,7 +163,9 @@ class SnapshotRestoreTest {
     @Test
     void format1IsRestoredAndNoLongerNeedsTheOldHistory() throws IOException {
         restore("");
-        store.objects.keySet().removeIf(key -> key.contains(newest.id().history().toString()));
+        store.objects
+                .keySet()
+                .removeIf(key -> key.contains(newest.id().history().toString()));
 
         SampleSnapshot.assertRestored(node);
         assertThat(node.broker().status().nodeId()).isEqualTo("restored-node");
@@ -175,11 +196,23 @@ class SnapshotRestoreTest {
         restore("");
         Broker broker = node.start();
 
-        ProducerOpenRequest reconnect = new ProducerOpenRequest("orders", SampleSnapshot.PRODUCER, OptionalInt.of(1), OptionalInt.empty());
+        ProducerOpenRequest reconnect =
+                new ProducerOpenRequest("orders", SampleSnapshot.PRODUCER, OptionalInt.of(1), OptionalInt.empty());
         assertThatThrownBy(broker.batchPublisher().start(reconnect)::join).hasMessageContaining("fenced");
-        assertThatThrownBy(broker.groups().commitFromFetchSession("billing", "orders", 0, 2, "", 500)::join).hasMessageContaining("no longer assigned");
-        assertThat(broker.batchPublisher().start(ProducerOpenRequest.of("orders", SampleSnapshot.PRODUCER)).join().producer().epoch()).isGreaterThan(1000);
-        assertThat(broker.topics().create("new", 1, SampleSnapshot.retaining(Duration.ofDays(1))).join().topic().id()).isGreaterThan(1000);
+        assertThatThrownBy(broker.groups().commitFromFetchSession("billing", "orders", 0, 2, "", 500)::join)
+                .hasMessageContaining("no longer assigned");
+        assertThat(broker.batchPublisher()
+                        .start(ProducerOpenRequest.of("orders", SampleSnapshot.PRODUCER))
+                        .join()
+                        .producer()
+                        .epoch())
+                .isGreaterThan(1000);
+        assertThat(broker.topics()
+                        .create("new", 1, SampleSnapshot.retaining(Duration.ofDays(1)))
+                        .join()
+                        .topic()
+                        .id())
+                .isGreaterThan(1000);
     }
 
     @Test
@@ -195,7 +228,8 @@ class SnapshotRestoreTest {
     void damageFoundInASinglePassLeavesADirectoryThatDoesNotStart() {
         store.objects.get(partKey(1))[9] ^= 1;
 
-        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, "")).hasMessageContaining(partKey(1));
+        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, ""))
+                .hasMessageContaining(partKey(1));
         assertThatThrownBy(node::start).hasMessageContaining("'mq snapshot restore' has not finished");
     }
 
@@ -212,7 +246,8 @@ class SnapshotRestoreTest {
     @Test
     void initializedDirectoryCountsAsEmptyUntilItHasData() throws IOException {
         try (DataDirectory running = DataDirectory.open(disk, root, () -> "secured-node", Instant.EPOCH)) {
-            assertRefused("", StartupFailure.DATA_DIRECTORY_IN_USE, running.root().toString());
+            assertRefused(
+                    "", StartupFailure.DATA_DIRECTORY_IN_USE, running.root().toString());
         }
         restore("");
 
@@ -229,7 +264,8 @@ class SnapshotRestoreTest {
 
     @Test
     void laterSnapshotOfAnotherHistoryIsNotChosenByDefault() throws IOException {
-        publishManifest(new SnapshotId(new History(1), 1), newest.summary().time().plusSeconds(60), newest.shards());
+        publishManifest(
+                new SnapshotId(new History(1), 1), newest.summary().time().plusSeconds(60), newest.shards());
 
         assertRefused("", StartupFailure.BAD_CONFIGURATION, "different clusters");
         assertThat(printed()).contains(newest.id().toString(), "000000000001-1");
@@ -250,9 +286,12 @@ class SnapshotRestoreTest {
         node.store().replace(checkpoint);
         node.start();
 
-        String lost = "Lost: history-2/0, offsets 0 to 0\nLost: history-2/0, offsets 1 to 1\nLost: orders-1/0, offsets 0 to 0\n";
+        String lost =
+                "Lost: history-2/0, offsets 0 to 0\nLost: history-2/0, offsets 1 to 1\nLost: orders-1/0, offsets 0 to 0\n";
         assertThat(printed()).contains(lost);
-        assertThat(disk.content(root.resolve("restore-loss.txt"))).asString(StandardCharsets.UTF_8).isEqualTo(lost);
+        assertThat(disk.content(root.resolve("restore-loss.txt")))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(lost);
         assertThatThrownBy(() -> node.fetch("orders", 0, 0)).hasCauseInstanceOf(BrokerException.class);
         assertThat(node.fetch("orders", 0, 1)).containsExactly("second");
         assertThat(node.fetch("history", 0, 2)).containsExactly("c");
@@ -264,29 +303,50 @@ class SnapshotRestoreTest {
     void nodeThatLostAllSegmentsStillSchedulesAndQueuesMessages() throws IOException {
         store.objects.keySet().removeIf(key -> key.contains("/backup/"));
         restoreWithLoss();
-        node.start().batchPublisher().publish("orders", OptionalInt.of(1), RecordBatch.of(List.of(record("later"))), Optional.empty(), new Due.After(Duration.ofHours(25))).join();
+        node.start()
+                .batchPublisher()
+                .publish(
+                        "orders",
+                        OptionalInt.of(1),
+                        RecordBatch.of(List.of(record("later"))),
+                        Optional.empty(),
+                        new Due.After(Duration.ofHours(25)))
+                .join();
         node.passTime(Duration.ofDays(2));
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> node.fetch("orders", 1, 0).equals(List.of("later")));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.fetch("orders", 1, 0).equals(List.of("later")));
         long offset = node.publish("jobs", "new").offset();
-        await().atMost(Duration.ofMinutes(1)).until(() -> SampleSnapshot.receive(node).stream().anyMatch(leased -> leased.message().offset() == offset));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> SampleSnapshot.receive(node).stream()
+                        .anyMatch(leased -> leased.message().offset() == offset));
     }
 
     @Test
     void lostImageLeavesADirectoryThatRecoveryCompletes() throws IOException {
-        store.objects.remove(newest.id().history().key(newest.shards().get(0).image().name()));
-        assertThatThrownBy(this::restoreWithLoss).hasMessageContaining("mq recover --history " + newest.id().history());
+        store.objects.remove(
+                newest.id().history().key(newest.shards().get(0).image().name()));
+        assertThatThrownBy(this::restoreWithLoss)
+                .hasMessageContaining("mq recover --history " + newest.id().history());
         assertThatThrownBy(node::start).hasMessageContaining("'mq recover' has not finished");
 
-        Readers readers = new Readers(directory -> Optional.empty(), (shard, cluster, position, visitor) -> Optional.empty());
-        Recovery.run(snapshots().context(), readers, Optional.of(store), new Recovery.Options(false, () -> true, newest.id().history().toString(), ""));
+        Readers readers =
+                new Readers(directory -> Optional.empty(), (shard, cluster, position, visitor) -> Optional.empty());
+        Recovery.run(
+                snapshots().context(),
+                readers,
+                Optional.of(store),
+                new Recovery.Options(false, () -> true, newest.id().history().toString(), ""));
 
         SampleSnapshot.assertRestored(node);
     }
 
     @Test
     void severalShardsDoNotStartAsASingleNode() throws IOException {
-        publishManifest(newest.id(), Instant.EPOCH, Collections.nCopies(2, newest.shards().get(0)));
+        publishManifest(
+                newest.id(),
+                Instant.EPOCH,
+                Collections.nCopies(2, newest.shards().get(0)));
         restore("");
 
         assertThat(printed()).contains("--cluster-addr");
@@ -308,7 +368,8 @@ class SnapshotRestoreTest {
         Random random = new Random(1);
         List<SimulatedDisk> cuts = new ArrayList<>();
         SimulatedDisk original = disk;
-        original.setHook((operation, path) -> Stream.of(Survival.values()).forEach(survival -> cuts.add(original.afterPowerCut(survival, random))));
+        original.setHook((operation, path) ->
+                Stream.of(Survival.values()).forEach(survival -> cuts.add(original.afterPowerCut(survival, random))));
         restore("");
         Map<Path, Object> expected = contents(original);
         assertThat(contents(original.afterPowerCut(Survival.NOTHING, random))).isEqualTo(expected);
@@ -320,7 +381,8 @@ class SnapshotRestoreTest {
                     assertThatThrownBy(node::start).hasMessageContaining("finished");
                 }
                 restore("");
-                assertThat(contents(cut.afterPowerCut(Survival.NOTHING, random))).isEqualTo(expected);
+                assertThat(contents(cut.afterPowerCut(Survival.NOTHING, random)))
+                        .isEqualTo(expected);
             }
         }
         use(new SimulatedDisk());
@@ -333,13 +395,17 @@ class SnapshotRestoreTest {
 
     /** Returns the names of all files, with the content of the segments. The other files have random content. */
     private static Map<Path, Object> contents(SimulatedDisk disk) {
-        return disk.files().stream().collect(Collectors.toMap(file -> file, file -> file.toString().endsWith(".log") ? ByteBuffer.wrap(disk.content(file)) : ""));
+        return disk.files().stream()
+                .collect(Collectors.toMap(
+                        file -> file,
+                        file -> file.toString().endsWith(".log") ? ByteBuffer.wrap(disk.content(file)) : ""));
     }
 
     @Test
     void repeatedRestoreReusesItsTieredCopies() throws IOException {
         store.objects.get(partKey(1))[9] ^= 1;
-        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, "")).isInstanceOf(CorruptObjectException.class);
+        assertThatThrownBy(() -> SnapshotRestore.run(snapshots(), "", SnapshotRestore.Mode.SINGLE_PASS, ""))
+                .isInstanceOf(CorruptObjectException.class);
         store.objects.get(partKey(1))[9] ^= 1;
         store.hook = (method, key) -> assertThat(method).isIn("get", "list");
 
@@ -355,7 +421,10 @@ class SnapshotRestoreTest {
         node.publish("orders", "intact");
         node.publish("orders", "damaged");
         node.restart();
-        Path segment = disk.files().stream().filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
+        Path segment = disk.files().stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .findFirst()
+                .orElseThrow();
         byte[] content = disk.content(segment);
         content[content.length - 1] ^= 1;
         disk.setContent(segment, Arrays.copyOf(content, content.length - (isTruncated ? 20 : 0)));
@@ -369,8 +438,14 @@ class SnapshotRestoreTest {
         node.start();
 
         assertThat(printed()).contains("Warning: orders-1/0/").doesNotContain("mq secure");
-        assertThat(node.broker().reader().fetch("orders", 0, 0, 1, 1, Duration.ZERO).join().messages()).hasSize(1);
-        assertThat(node.fetch("orders", 0, node.publish("orders", "new").offset())).containsExactly("new");
+        assertThat(node.broker()
+                        .reader()
+                        .fetch("orders", 0, 0, 1, 1, Duration.ZERO)
+                        .join()
+                        .messages())
+                .hasSize(1);
+        assertThat(node.fetch("orders", 0, node.publish("orders", "new").offset()))
+                .containsExactly("new");
     }
 
     @Test
@@ -379,7 +454,10 @@ class SnapshotRestoreTest {
         restore("");
         node.passTime(SampleSnapshot.RETENTION.multipliedBy(2));
         node.start();
-        node.restart().topics().create("new", 1, SampleSnapshot.retaining(Duration.ofHours(1))).join();
+        node.restart()
+                .topics()
+                .create("new", 1, SampleSnapshot.retaining(Duration.ofHours(1)))
+                .join();
         // These passes take longer than the interval at which the node reviews the hold.
         for (int pass = 0; pass < 15; pass++) {
             long end = node.publish("new", "old").offset() + 1;

@@ -1,5 +1,11 @@
 package io.mq.core.broker.recover;
 
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.User;
 import io.mq.core.backup.SnapshotJob;
@@ -59,11 +65,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.mq.batch.Records.record;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 /** Damages the simulated disk of a broker, recovers it, and starts the broker again. */
 class OfflineRecoveryTest {
@@ -74,7 +75,8 @@ class OfflineRecoveryTest {
     private static final User ALICE = new User("alice", Optional.of("hash"), Set.of("viewer"), "");
     private static final Duration SOON = Duration.ofMinutes(1);
 
-    private final Map<String, String> settings = new HashMap<>(Map.of("mq.data-dir", ROOT.toString(), "mq.checkpoint.interval", "1h"));
+    private final Map<String, String> settings =
+            new HashMap<>(Map.of("mq.data-dir", ROOT.toString(), "mq.checkpoint.interval", "1h"));
     private SimulatedDisk disk = new SimulatedDisk();
     private Optional<ObjectStore> store = Optional.empty();
     private Optional<Readers.Checkpoint> checkpoint = Optional.empty();
@@ -107,7 +109,8 @@ class OfflineRecoveryTest {
         node.close();
         disk.deleteTree(ROOT.resolve("journal"));
         new ShardDirectory(disk, ROOT, 0).lastStart().clear();
-        EmptyJournal.write(disk, ROOT.resolve("journal"), node.store().load().applied().index(), new Random(0));
+        EmptyJournal.write(
+                disk, ROOT.resolve("journal"), node.store().load().applied().index(), new Random(0));
         node.start();
     }
 
@@ -147,11 +150,24 @@ class OfflineRecoveryTest {
     private String run(boolean isDryRun, boolean isConfirmed) throws IOException {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        BrokerPlatform platform = new BrokerPlatform(disk, () -> Instant.parse("2026-01-01T00:00:00Z"), System::nanoTime, new Random(99), () -> "recovered", BrokerListener.NONE, Leadership.ALONE);
+        BrokerPlatform platform = new BrokerPlatform(
+                disk,
+                () -> Instant.parse("2026-01-01T00:00:00Z"),
+                System::nanoTime,
+                new Random(99),
+                () -> "recovered",
+                BrokerListener.NONE,
+                Leadership.ALONE);
         Readers readers = new Readers(
-                directory -> node.store().load().equals(StateImage.EMPTY) ? checkpoint : Optional.of(new Readers.Checkpoint(node.store().load(), Set.of())),
+                directory -> node.store().load().equals(StateImage.EMPTY)
+                        ? checkpoint
+                        : Optional.of(new Readers.Checkpoint(node.store().load(), Set.of())),
                 (shard, cluster, position, visitor) -> Optional.empty());
-        Recovery.run(new OfflineContext(configuration(), platform, directory -> node.store(), out, out, path -> {}), readers, store, new Recovery.Options(isDryRun, () -> isConfirmed, history, ""));
+        Recovery.run(
+                new OfflineContext(configuration(), platform, directory -> node.store(), out, out, path -> {}),
+                readers,
+                store,
+                new Recovery.Options(isDryRun, () -> isConfirmed, history, ""));
         return printed.toString(StandardCharsets.UTF_8);
     }
 
@@ -162,13 +178,15 @@ class OfflineRecoveryTest {
         assertThat(files()).isEqualTo(before);
         String report = run(false, true);
         assertThat(report).startsWith(predicted.substring(0, predicted.indexOf("This was a dry run")));
-        assertThat(LogInspection.inspect(disk, ORDERS)).allMatch(segment -> segment.damage().isEmpty());
+        assertThat(LogInspection.inspect(disk, ORDERS))
+                .allMatch(segment -> segment.damage().isEmpty());
         node.start();
         return report;
     }
 
     private Map<Path, ByteBuffer> files() {
-        return disk.files().stream().collect(Collectors.toMap(file -> file, file -> ByteBuffer.wrap(disk.content(file))));
+        return disk.files().stream()
+                .collect(Collectors.toMap(file -> file, file -> ByteBuffer.wrap(disk.content(file))));
     }
 
     private void damage(Path directory, String text) {
@@ -189,7 +207,11 @@ class OfflineRecoveryTest {
     }
 
     private long committed() {
-        return node.broker().groups().commit("billing", "orders", 0, 0, "").join().offset();
+        return node.broker()
+                .groups()
+                .commit("billing", "orders", 0, 0, "")
+                .join()
+                .offset();
     }
 
     @ParameterizedTest
@@ -212,7 +234,8 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).contains("checkpoint is missing", "settings of topic 'orders'", "mq secure");
         assertAllMessages();
-        assertThat(node.store().load().rows(Catalog.TOPICS).get(1).config().retention()).contains(TopicConfig.FOREVER);
+        assertThat(node.store().load().rows(Catalog.TOPICS).get(1).config().retention())
+                .contains(TopicConfig.FOREVER);
         assertThatThrownBy(() -> SignInGuard.check(disk, configuration())).hasMessageContaining("sign-in");
     }
 
@@ -225,7 +248,15 @@ class OfflineRecoveryTest {
         int stored = disk.content(SEGMENT).length;
         publish("same");
         node.broker().groups().commit("billing", "orders", 0, 4, "").join();
-        node.broker().batchPublisher().publish("orders", OptionalInt.of(0), RecordBatch.of(List.of(record("later"))), Optional.empty(), new Due.After(Duration.ofDays(1))).join();
+        node.broker()
+                .batchPublisher()
+                .publish(
+                        "orders",
+                        OptionalInt.of(0),
+                        RecordBatch.of(List.of(record("later"))),
+                        Optional.empty(),
+                        new Due.After(Duration.ofDays(1)))
+                .join();
         node.create("empty", 3);
         crash(Survival.EVERYTHING);
         cut(stored);
@@ -235,7 +266,9 @@ class OfflineRecoveryTest {
         assertThat(committed()).isEqualTo(3);
         assertThat(node.fetch("empty", 2, 0)).isEmpty();
         node.passTime(Duration.ofDays(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(read("orders", 0)).containsExactly("first", "same", "same", "same", "later"));
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(read("orders", 0)).containsExactly("first", "same", "same", "same", "later"));
     }
 
     static List<StateTable<?, ?>> tables() {
@@ -249,13 +282,15 @@ class OfflineRecoveryTest {
         StateImage image = checkpoint.orElseThrow().image();
         Map<StateTable<?, ?>, Map<?, ?>> rest = new HashMap<>(image.tables());
         rest.remove(table);
-        checkpoint = Optional.of(new Readers.Checkpoint(new StateImage(image.applied(), image.nextTopicId(), rest), Set.of(table)));
+        checkpoint = Optional.of(
+                new Readers.Checkpoint(new StateImage(image.applied(), image.nextTopicId(), rest), Set.of(table)));
 
         recover();
 
         assertAllMessages();
         assertThat(committed()).isEqualTo(table == GroupOffsets.OFFSETS ? 0 : 2);
-        assertThat(node.broker().accessEntries().policy().user("alice").isEmpty()).isEqualTo(table == AccessState.ENTRIES);
+        assertThat(node.broker().accessEntries().policy().user("alice").isEmpty())
+                .isEqualTo(table == AccessState.ENTRIES);
     }
 
     @ParameterizedTest
@@ -290,12 +325,17 @@ class OfflineRecoveryTest {
         disk.deleteTree(ORDERS.getParent());
 
         assertThat(recover()).contains("2 messages, offsets 0-1.");
-        assertThat(node.broker().topics().describe("orders").partitions().get(0).start()).isEqualTo(2);
+        assertThat(node.broker().topics().describe("orders").partitions().get(0).start())
+                .isEqualTo(2);
         assertThat(read("orders", 2)).hasSize(3);
     }
 
     private List<LeasedMessage> receive() {
-        return node.broker().queues().receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 10, Duration.ZERO).thenCompose(LeasedBatch::open).join();
+        return node.broker()
+                .queues()
+                .receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 10, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join();
     }
 
     @Test
@@ -331,9 +371,18 @@ class OfflineRecoveryTest {
     void storeSuppliesKeysUsersAndTieredSegments(boolean isCheckpointLost) throws IOException {
         MemoryObjectStore objects = new MemoryObjectStore();
         store = Optional.of(objects);
-        settings.putAll(Map.of("mq.encryption.master-key", "5a".repeat(32), "mq.checkpoint.interval", "100ms", "mq.retention.interval", "100ms"));
+        settings.putAll(Map.of(
+                "mq.encryption.master-key",
+                "5a".repeat(32),
+                "mq.checkpoint.interval",
+                "100ms",
+                "mq.retention.interval",
+                "100ms"));
         start();
-        node.broker().topics().create("cold", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1))).join();
+        node.broker()
+                .topics()
+                .create("cold", 1, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(1)))
+                .join();
         node.publish("cold", "a".repeat(40_000));
         String job = node.broker().snapshots().create(false).id();
         await().atMost(SOON).until(() -> node.broker().snapshots().job(job).state() == SnapshotJob.State.SUCCEEDED);
@@ -377,15 +426,27 @@ class OfflineRecoveryTest {
     }
 
     private void tierAllButLast(int localSegments) {
-        node.broker().topics().alter("orders", 0, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofHours(localSegments).plusMinutes(1))).join();
-        await().atMost(SOON).until(() -> node.broker().tierStatus().pendingBytes() == 0
-                && disk.list(ORDERS).stream().filter(LogRepair::isSegment).count() == localSegments);
+        node.broker()
+                .topics()
+                .alter(
+                        "orders",
+                        0,
+                        TopicConfig.DEFAULTS.withLocalRetention(
+                                Duration.ofHours(localSegments).plusMinutes(1)))
+                .join();
+        await().atMost(SOON)
+                .until(() -> node.broker().tierStatus().pendingBytes() == 0
+                        && disk.list(ORDERS).stream()
+                                        .filter(LogRepair::isSegment)
+                                        .count()
+                                == localSegments);
     }
 
     private void loseObjectAndCrash(MemoryObjectStore objects, long baseOffset) throws IOException {
         restart();
         crash(Survival.EVERYTHING);
-        assertThat(objects.objects.keySet().removeIf(key -> key.contains("/%020d-".formatted(baseOffset)))).isTrue();
+        assertThat(objects.objects.keySet().removeIf(key -> key.contains("/%020d-".formatted(baseOffset))))
+                .isTrue();
         node.passTime(Duration.ofHours(5));
     }
 
@@ -395,7 +456,8 @@ class OfflineRecoveryTest {
                 assertThat(node.fetch("orders", 0, offset).get(0).charAt(0)).isEqualTo((char) ('a' + offset));
             }
         }
-        assertThatThrownBy(() -> node.fetch("orders", 0, lost)).hasMessageContaining("continue at offset " + (lost + 1));
+        assertThatThrownBy(() -> node.fetch("orders", 0, lost))
+                .hasMessageContaining("continue at offset " + (lost + 1));
         assertThat(node.broker().status().corruptionCount()).isZero();
     }
 
@@ -496,7 +558,9 @@ class OfflineRecoveryTest {
             node.start();
             assertAllMessages();
             assertThat(setAside(SEGMENT)).isEqualTo(damaged.content(SEGMENT));
-            damaged.list(ROOT.resolve("journal")).forEach(file -> assertThat(Arrays.equals(setAside(file), damaged.content(file))).isTrue());
+            damaged.list(ROOT.resolve("journal"))
+                    .forEach(file -> assertThat(Arrays.equals(setAside(file), damaged.content(file)))
+                            .isTrue());
             node.close();
         }
     }

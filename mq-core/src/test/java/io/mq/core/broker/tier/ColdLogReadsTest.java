@@ -1,11 +1,16 @@
 package io.mq.core.broker.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.Reason;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.search.Criteria;
@@ -14,6 +19,7 @@ import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +32,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mq.core.delivery.Delivery;
-import io.mq.core.delivery.StartPosition;
-import io.mq.core.filter.Filter;
-import java.time.Duration;
 
 /** Tests subscriptions, fetches, seeks and searches of evicted segments. */
 @Tag("slow")
@@ -74,7 +74,9 @@ class ColdLogReadsTest extends ColdTopicFixture {
     private List<Instant> search(Window window, Direction direction) {
         List<Instant> times = new ArrayList<>();
         for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-            Findings page = broker().searches().search(query(100, cursor.get()), window, direction).join();
+            Findings page = broker().searches()
+                    .search(query(100, cursor.get()), window, direction)
+                    .join();
             page.hits().forEach(hit -> times.add(hit.appendTime()));
             cursor = page.cursor();
         }
@@ -82,7 +84,9 @@ class ColdLogReadsTest extends ColdTopicFixture {
     }
 
     private static List<Instant> seconds(int from, int toExclusive) {
-        return IntStream.range(from, toExclusive).mapToObj(ColdTopicFixture::second).toList();
+        return IntStream.range(from, toExclusive)
+                .mapToObj(ColdTopicFixture::second)
+                .toList();
     }
 
     @Test
@@ -92,7 +96,11 @@ class ColdLogReadsTest extends ColdTopicFixture {
         CompletableFuture<Fetched> cold = fetch(0);
         for (int i = 0; i < 20; i++) {
             var unused = broker().searches().search(query(1, ""), Window.ALL, Direction.OLDEST);
-            assertThat(broker().searches().tail(query(2, ""), 2, Duration.ZERO).join().hits()).hasSize(2);
+            assertThat(broker().searches()
+                            .tail(query(2, ""), 2, Duration.ZERO)
+                            .join()
+                            .hits())
+                    .hasSize(2);
         }
         fixture.publish(TOPIC, 2, "new");
         awaitOffsets(member, 2, List.of(0L));
@@ -120,7 +128,11 @@ class ColdLogReadsTest extends ColdTopicFixture {
                         broker().groups().seek(new SeekRequest("g", TOPIC, OptionalInt.empty(), AT_OFFSET_4, false)),
                         broker().searches().search(query(1, ""), Window.ALL, Direction.OLDEST))
                 .forEach(call -> assertFails(call, Reason.STORE_UNAVAILABLE));
-        assertThat(broker().searches().tail(query(5, ""), 5, Duration.ZERO).join().unsearched()).isEqualTo(12);
+        assertThat(broker().searches()
+                        .tail(query(5, ""), 5, Duration.ZERO)
+                        .join()
+                        .unsearched())
+                .isEqualTo(12);
 
         repairStore();
         awaitOffsets(session, 0, OFFSETS);
@@ -137,8 +149,10 @@ class ColdLogReadsTest extends ColdTopicFixture {
 
     @Test
     void lookupsByTimeNeedOnlyOneSegmentAtATime() {
-        SeekRequest seek = new SeekRequest("sought", TOPIC, OptionalInt.empty(), new StartPosition.AtTime(second(2)), false);
-        assertThat(broker().groups().seek(seek).join().stream().map(sought -> sought.offset())).containsExactly(1L, 1L, 0L);
+        SeekRequest seek =
+                new SeekRequest("sought", TOPIC, OptionalInt.empty(), new StartPosition.AtTime(second(2)), false);
+        assertThat(broker().groups().seek(seek).join().stream().map(sought -> sought.offset()))
+                .containsExactly(1L, 1L, 0L);
 
         RecordingSubscriber member = subscribe("g", AT_OFFSET_4);
         awaitOffsets(member, 0, List.of(4L, 5L, 6L));
@@ -148,9 +162,13 @@ class ColdLogReadsTest extends ColdTopicFixture {
     @Test
     void onlyExpiredMessagesAreSkipped() {
         Lifetime ttl = new Lifetime(Optional.of(Duration.ofSeconds(8)), Optional.empty());
-        broker().topics().alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl)).join();
+        broker().topics()
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl))
+                .join();
 
-        assertThat(fetch(0).join().messages()).extracting(Fetched.Message::offset).startsWith(4L);
+        assertThat(fetch(0).join().messages())
+                .extracting(Fetched.Message::offset)
+                .startsWith(4L);
         awaitOffsets(subscribe("", StartPosition.EARLIEST), 1, List.of(4L, 5L, 6L));
     }
 
@@ -166,7 +184,10 @@ class ColdLogReadsTest extends ColdTopicFixture {
     void searchWithALargeCacheMergesPartitionsByTime() throws IOException {
         fixture.set("mq.storage.tier-cache-bytes", "1MiB").restart();
 
-        assertThat(broker().searches().tail(query(5, ""), 5, Duration.ZERO).join().hits())
+        assertThat(broker().searches()
+                        .tail(query(5, ""), 5, Duration.ZERO)
+                        .join()
+                        .hits())
                 .extracting(Findings.Hit::appendTime)
                 .isEqualTo(seconds(9, 14));
         assertThat(search(Window.ALL, Direction.OLDEST)).isEqualTo(seconds(0, 14));

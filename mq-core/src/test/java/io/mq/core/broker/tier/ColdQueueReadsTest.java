@@ -1,11 +1,11 @@
 package io.mq.core.broker.tier;
 
-import io.mq.core.config.RetentionSettings;
-import io.mq.core.error.BrokerException;
-import io.mq.core.queue.Worker;
-import java.util.concurrent.CopyOnWriteArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.config.RetentionSettings;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Lifetime;
@@ -13,28 +13,28 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.Settlement.Action;
 import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.Worker;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.MessagePlace;
-import io.mq.core.queue.Settlement;
-import io.mq.core.queue.Settlement.Action;
-import java.time.Duration;
 
 /** Tests queue groups whose messages are in evicted segments. */
 @Tag("slow")
@@ -130,7 +130,8 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         };
         WorkRequest request = new WorkRequest(TOPIC, GROUP, "stream", "test", Optional.empty());
         broker().queues().join(request, OptionalInt.of(MESSAGES), worker).join();
-        eventually(() -> assertThat(broker().status().health().problems().toString()).contains("cannot download"));
+        eventually(() ->
+                assertThat(broker().status().health().problems().toString()).contains("cannot download"));
 
         repairStore();
         eventually(() -> assertThat(received).hasSize(MESSAGES).allMatch(message -> message.attempt() == 1));
@@ -140,11 +141,15 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     void statisticsDownloadNothing() throws IOException {
         settle(receiveAll(1), Action.ACK);
         evict(TOPIC);
-        broker().groups().seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false)).join();
+        broker().groups()
+                .seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false))
+                .join();
 
         // Only the read-ahead finds that this message has expired, so it has then visited the cold partitions too.
         Lifetime ttl = new Lifetime(Optional.of(Duration.ofMinutes(1)), Optional.empty());
-        broker().topics().alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl)).join();
+        broker().topics()
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl))
+                .join();
         fixture.publish(TOPIC, 2, "new");
         fixture.passTime(Duration.ofMinutes(1));
         eventually(() -> assertThat(count(DeliveryState.EXPIRED)).isPositive());
@@ -169,14 +174,21 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         settle(receiveAll(1), Action.REJECT);
         awaitDeadLetters();
         evict(TOPIC, "t.dlq");
-        assertThat(operations().triage(TOPIC, GROUP).tally(DeliveryState.DEAD).join().total()).isEqualTo(MESSAGES);
+        assertThat(operations()
+                        .triage(TOPIC, GROUP)
+                        .tally(DeliveryState.DEAD)
+                        .join()
+                        .total())
+                .isEqualTo(MESSAGES);
 
         fixture.restart();
         FailureFilter bad = new FailureFilter(Optional.empty(), Optional.of("bad"));
         Optional<List<MessagePlace>> named = Optional.of(List.of(new MessagePlace(0, 2), new MessagePlace(1, 2)));
         DiscardRequest dryRun = new DiscardRequest(DeliveryState.DEAD, bad, named, Optional.empty(), true);
         assertThat(operations().triage(TOPIC, GROUP).discard(dryRun).join()).isEqualTo(2);
-        operations().redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START)).join();
+        operations()
+                .redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START))
+                .join();
         receiveAll(1);
     }
 
@@ -186,7 +198,9 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         awaitDeadLetters();
         evict("t.dlq");
 
-        operations().redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START)).join();
+        operations()
+                .redrive(TOPIC, GROUP, RedriveRequest.of(RedriveRequest.Action.START))
+                .join();
         receiveAll(1);
     }
 
@@ -194,13 +208,20 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     void parkedMessagesAreListedEditedAndKept() throws IOException {
         settle(receiveAll(1), Action.PARK);
         evict(TOPIC);
-        operations().edit(TOPIC, GROUP, new MessagePlace(0, 2), Optional.empty(), List.of(), Set.of()).join();
-        assertThat(operations().explain(TOPIC, "other", new MessagePlace(1, 2), List::of).join().state())
+        operations()
+                .edit(TOPIC, GROUP, new MessagePlace(0, 2), Optional.empty(), List.of(), Set.of())
+                .join();
+        assertThat(operations()
+                        .explain(TOPIC, "other", new MessagePlace(1, 2), List::of)
+                        .join()
+                        .state())
                 .isEqualTo(DeliveryState.READY);
         List<ListedMessage> listed = new ArrayList<>();
         String token = "";
         do {
-            Listing page = operations().list(TOPIC, GROUP, new Listing.Request(DeliveryState.PARKED, "", 100, token)).join();
+            Listing page = operations()
+                    .list(TOPIC, GROUP, new Listing.Request(DeliveryState.PARKED, "", 100, token))
+                    .join();
             listed.addAll(page.messages());
             token = page.nextToken();
         } while (!token.isEmpty());

@@ -1,5 +1,9 @@
 package io.mq.core.broker.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.error.BrokerException;
@@ -9,18 +13,14 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
-
-import org.awaitility.core.ThrowingRunnable;
-import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * A broker whose cache holds one segment. Partitions 0 and 1 of its topic have the segments 0-2, 3-5 and 6. Offset
@@ -69,11 +69,14 @@ abstract class ColdTopicFixture {
     /** Evicts all full segments of the topics, and restarts the broker to empty its memory caches. */
     void evict(String... topics) throws IOException {
         for (String topic : topics) {
-            broker().topics().alter(topic, 0, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofSeconds(1))).join();
+            broker().topics()
+                    .alter(topic, 0, TopicConfig.DEFAULTS.withLocalRetention(Duration.ofSeconds(1)))
+                    .join();
         }
         fixture.passTime(Duration.ofSeconds(1));
         eventually(() -> assertThat(disk.files().stream()
-                        .filter(file -> file.toString().matches(".*/topics/(" + String.join("|", topics) + ")-.*[.]log"))
+                        .filter(file ->
+                                file.toString().matches(".*/topics/(" + String.join("|", topics) + ")-.*[.]log"))
                         .map(Path::getParent))
                 .doesNotHaveDuplicates());
         fixture.restart();
@@ -89,7 +92,9 @@ abstract class ColdTopicFixture {
     }
 
     static void eventually(ThrowingRunnable assertion) {
-        await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofMinutes(1)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(assertion);
     }
 
     static void assertFails(CompletableFuture<?> call, Reason reason) {

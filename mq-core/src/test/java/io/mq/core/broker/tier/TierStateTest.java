@@ -1,29 +1,30 @@
 package io.mq.core.broker.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.Command;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.Logs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.mq.core.file.SimulatedDisk;
-import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.command.Command;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.state.Logs;
 
 /** Tests how tiered segments interact with commands, checkpoints and snapshots. */
 class TierStateTest {
@@ -37,7 +38,8 @@ class TierStateTest {
 
     @BeforeEach
     void writeFourSegmentsOfOneRecord() throws IOException {
-        submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, ShardDataFixture.SEGMENT_BYTES, ShardDataFixture.NOW));
+        submit(new CreateTopicCommand(
+                "t", 1, TopicConfig.DEFAULTS, ShardDataFixture.SEGMENT_BYTES, ShardDataFixture.NOW));
         for (int i = 0; i < 4; i++) {
             submit(ShardDataFixture.append(PARTITION, "m".repeat(3000)));
         }
@@ -67,7 +69,9 @@ class TierStateTest {
     }
 
     private long localSegments() {
-        return disk.files().stream().filter(file -> file.toString().matches(".*/topics/.*[.]log")).count();
+        return disk.files().stream()
+                .filter(file -> file.toString().matches(".*/topics/.*[.]log"))
+                .count();
     }
 
     private boolean isDead(long offset, int crc) {
@@ -79,7 +83,8 @@ class TierStateTest {
         String name = "tier/1/0/00000000000000000002-3-5-6-p-fffffffe";
         assertThat(segment(2, -2).objectName()).isEqualTo(name);
         assertThat(TieredSegment.parse(name, 3100)).contains(segment(2, -2));
-        assertThat(TieredSegment.parse(name.replace("/1/", "/99999999999/"), 3100)).isEmpty();
+        assertThat(TieredSegment.parse(name.replace("/1/", "/99999999999/"), 3100))
+                .isEmpty();
     }
 
     @Test
@@ -128,7 +133,9 @@ class TierStateTest {
         assertThat(isDead(0, 0)).as("in use").isFalse();
         assertThat(isDead(2, 0)).as("not recorded yet").isFalse();
         assertThat(isDead(0, 1)).as("a former leader's upload").isTrue();
-        assertThat(TierObjects.isDead(shards, "tier/9/0/0-1-5-6-p-00000000")).as("unknown topic").isFalse();
+        assertThat(TierObjects.isDead(shards, "tier/9/0/0-1-5-6-p-00000000"))
+                .as("unknown topic")
+                .isFalse();
 
         submit(new AdvanceLogStartCommand(PARTITION, 1));
         shard.data().checkpoint();

@@ -1,11 +1,12 @@
 package io.mq.core.broker.tier;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.objectstore.MemoryObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.mq.core.objectstore.MemoryObjectStore;
 
 class TierStoreTest {
 

@@ -1,5 +1,13 @@
 package io.mq.core.broker.tier;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.objectstore.MemoryObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,15 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-import io.mq.core.file.SimulatedDisk;
-import io.mq.core.broker.BrokerFixture;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.objectstore.MemoryObjectStore;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests uploads, evictions and their failures in a whole broker. */
 @Tag("slow")
@@ -51,7 +52,10 @@ class TieringTest {
     }
 
     private void setLocalRetention(Duration span) {
-        fixture.broker().topics().alter("t", 1, TopicConfig.DEFAULTS.withLocalRetention(span)).join();
+        fixture.broker()
+                .topics()
+                .alter("t", 1, TopicConfig.DEFAULTS.withLocalRetention(span))
+                .join();
     }
 
     private static void eventually(Callable<Boolean> condition) {
@@ -70,15 +74,21 @@ class TieringTest {
     }
 
     private List<Path> localSegments() {
-        return disk.files().stream().filter(file -> file.toString().matches(".*/topics/.*[.]log")).sorted().toList();
+        return disk.files().stream()
+                .filter(file -> file.toString().matches(".*/topics/.*[.]log"))
+                .sorted()
+                .toList();
     }
 
     private List<String> objects() {
-        return store.objects.keySet().stream().filter(key -> key.contains("/tier/")).toList();
+        return store.objects.keySet().stream()
+                .filter(key -> key.contains("/tier/"))
+                .toList();
     }
 
     private void awaitProblem(String text) {
-        eventually(() -> fixture.broker().status().health().problems().toString().contains(text));
+        eventually(
+                () -> fixture.broker().status().health().problems().toString().contains(text));
         assertThat(fixture.broker().status().health().isReady()).isTrue();
     }
 
@@ -181,7 +191,9 @@ class TieringTest {
     void plaintextIsEncryptedBeforeItsUpload() throws IOException {
         List<String> uploads = new CopyOnWriteArrayList<>();
         store.hook = (method, key) -> uploads.add(key);
-        fixture.set("mq.encryption.master-key", KEYS).set("mq.checkpoint.interval", "100ms").restart();
+        fixture.set("mq.encryption.master-key", KEYS)
+                .set("mq.checkpoint.interval", "100ms")
+                .restart();
         uploadAndEvict();
         assertThat(uploads).noneMatch(key -> key.contains("-p-"));
         assertHealthyAndComplete();
@@ -197,7 +209,8 @@ class TieringTest {
         fixture.set("mq.encryption.master-key", KEYS).restart();
 
         assertThat(fixture.broker().tierStatus().plainBytes()).isEqualTo(bytes);
-        assertThatThrownBy(() -> fixture.broker().shredder().shred("t").join()).hasMessageContaining("no key protects them");
+        assertThatThrownBy(() -> fixture.broker().shredder().shred("t").join())
+                .hasMessageContaining("no key protects them");
         assertHealthyAndComplete();
     }
 }

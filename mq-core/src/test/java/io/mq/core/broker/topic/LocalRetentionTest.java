@@ -28,10 +28,12 @@ class LocalRetentionTest {
     void settingAndItsRemovalSurviveRestarts() throws IOException {
         try (BrokerFixture fixture = new BrokerFixture(root).withObjectStore(new MemoryObjectStore())) {
             fixture.start().topics().create("t", 1, TIERED).join();
-            assertThat(fixture.restart().topics().describe("t").topic().config()).isEqualTo(TIERED);
+            assertThat(fixture.restart().topics().describe("t").topic().config())
+                    .isEqualTo(TIERED);
 
             fixture.broker().topics().alter("t", 0, REMOVAL).join();
-            assertThat(fixture.restart().topics().describe("t").topic().config()).isEqualTo(TopicConfig.DEFAULTS);
+            assertThat(fixture.restart().topics().describe("t").topic().config())
+                    .isEqualTo(TopicConfig.DEFAULTS);
         }
     }
 
@@ -39,7 +41,8 @@ class LocalRetentionTest {
     void changeOfOtherSettingsKeepsItAndKeepsTheReleasedEncoding() {
         Lifetime change = new Lifetime(Optional.of(Duration.ofHours(1)), Optional.of(true));
 
-        assertThat(TIERED.with(TopicConfig.DEFAULTS.withLifetime(change)).localRetention()).contains(Duration.ZERO);
+        assertThat(TIERED.with(TopicConfig.DEFAULTS.withLifetime(change)).localRetention())
+                .contains(Duration.ZERO);
         assertThat(change.toBytes()).hasSize(9);
     }
 

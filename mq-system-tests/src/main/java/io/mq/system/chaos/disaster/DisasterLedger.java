@@ -57,7 +57,10 @@ final class DisasterLedger {
 
     /** Counts the publishes, commits and settlements that were acknowledged before the given time. */
     synchronized List<Long> countBefore(Instant time) {
-        return Stream.of(published.values().stream().map(Published::time), committed.values().stream(), settled.values().stream())
+        return Stream.of(
+                        published.values().stream().map(Published::time),
+                        committed.values().stream(),
+                        settled.values().stream())
                 .map(times -> times.filter(time::isAfter).count())
                 .toList();
     }
@@ -69,7 +72,8 @@ final class DisasterLedger {
      * @param commits the committed offset of each partition's relay
      * @param delivered the messages that the queue group received after the restore
      */
-    synchronized List<String> compare(Instant began, Map<Place, Content> stored, List<Long> commits, Set<Place> delivered) {
+    synchronized List<String> compare(
+            Instant began, Map<Place, Content> stored, List<Long> commits, Set<Place> delivered) {
         List<String> findings = new ArrayList<>();
         published.forEach((place, expected) -> {
             Content found = stored.get(place);
@@ -83,7 +87,8 @@ final class DisasterLedger {
             }
         });
         for (Place place : stored.keySet()) {
-            if (delivered.contains(place) && settled.getOrDefault(place, Instant.MAX).isBefore(began)) {
+            if (delivered.contains(place)
+                    && settled.getOrDefault(place, Instant.MAX).isBefore(began)) {
                 findings.add("REDELIVERED: %s was settled at %s".formatted(place, settled.get(place)));
             } else if (!delivered.contains(place) && !mayBeSettled(place)) {
                 findings.add("LOST: %s was never settled, but the queue group does not receive it".formatted(place));
@@ -99,7 +104,8 @@ final class DisasterLedger {
         stored.forEach((place, content) -> {
             Place cause = new Place(place.partition() - 1, content.causeOffset());
             relayed.add(cause);
-            if (place.partition() > 0 && (!stored.containsKey(cause) || stored.get(cause).id() != content.causeId())) {
+            if (place.partition() > 0
+                    && (!stored.containsKey(cause) || stored.get(cause).id() != content.causeId())) {
                 findings.add("NO_CAUSE: %s was relayed from %s, which is missing".formatted(place, cause));
             }
         });

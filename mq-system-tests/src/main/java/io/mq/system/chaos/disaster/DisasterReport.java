@@ -1,8 +1,8 @@
 package io.mq.system.chaos.disaster;
 
+import com.google.gson.Gson;
 import java.util.List;
 import java.util.Map;
-import com.google.gson.Gson;
 
 /**
  * The result of {@code mq chaos --disaster}.

@@ -1,13 +1,25 @@
 package io.mq.system.chaos.disaster;
 
 import io.grpc.StatusRuntimeException;
+import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
+import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.Retry;
+import io.mq.testkit.cluster.SnapshotClient;
+import io.mq.testkit.cluster.SnapshotClient.Job;
+import io.mq.testkit.cluster.SnapshotClient.Snapshot;
 import io.mq.testkit.cluster.StuckException;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.ServerOptions;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -19,18 +31,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import io.mq.proto.TopicConfig;
-import io.mq.system.chaos.workload.Connection;
-import io.mq.testkit.cluster.Cluster;
-import io.mq.testkit.cluster.Node;
-import io.mq.testkit.cluster.Retry;
-import io.mq.testkit.cluster.SnapshotClient;
-import io.mq.testkit.cluster.SnapshotClient.Job;
-import io.mq.testkit.cluster.SnapshotClient.Snapshot;
-import io.mq.testkit.process.Login;
-import io.mq.testkit.process.ServerOptions;
-import java.io.File;
-import java.time.Duration;
 
 /** Runs {@code mq chaos --disaster}. Each round continues on the nodes that the previous round restored. */
 public final class DisasterRun {
@@ -83,7 +83,8 @@ public final class DisasterRun {
      */
     public DisasterReport run(Path directory, Map<String, String> settings, TopicConfig topics, int rounds)
             throws IOException, InterruptedException {
-        try (Cluster launched = Cluster.launch(serverOptions(directory).with(settings), new LoopbackNetwork(), nodes, Set.of())) {
+        try (Cluster launched =
+                Cluster.launch(serverOptions(directory).with(settings), new LoopbackNetwork(), nodes, Set.of())) {
             cluster = launched;
             cluster.awaitReady(TIMEOUT);
             for (int round = 0; round < rounds && findings.isEmpty(); round++) {
@@ -99,7 +100,8 @@ public final class DisasterRun {
         } catch (IOException | StuckException | StatusRuntimeException | SnapshotClient.DamageException e) {
             findings.add("FAILED: " + e);
         }
-        return new DisasterReport(seed, counts, findings.stream().limit(FINDINGS_MAX).toList());
+        return new DisasterReport(
+                seed, counts, findings.stream().limit(FINDINGS_MAX).toList());
     }
 
     /** Small segments and a low upload rate give a light load many objects, and uploads that a fault can hit. */
@@ -113,7 +115,9 @@ public final class DisasterRun {
             return server;
         }
         Path key = Files.createDirectories(server.directory()).resolve("master.key");
-        return server.with("mq.encryption.master-key-file", Files.writeString(key, "5a".repeat(32)).toString());
+        return server.with(
+                "mq.encryption.master-key-file",
+                Files.writeString(key, "5a".repeat(32)).toString());
     }
 
     private void replaceTopic(String name, TopicConfig config) throws IOException, InterruptedException {
@@ -129,7 +133,8 @@ public final class DisasterRun {
     /** Returns the snapshot to restore, which may be one whose job was interrupted. */
     private Snapshot loadAndDestroy() throws IOException, InterruptedException, StuckException {
         try (FailoverClients clients = new FailoverClients(Login.NONE)) {
-            workload.start(clients, cluster.nodes().stream().map(Node::grpcAddress).toList());
+            workload.start(
+                    clients, cluster.nodes().stream().map(Node::grpcAddress).toList());
             String history = takeSnapshot().historyId();
             takeSnapshot();
             awaitLoad();
@@ -222,10 +227,13 @@ public final class DisasterRun {
         return Retry.call(progress, () -> {
             List<Snapshot> listed = snapshots().list();
             for (Snapshot snapshot : listed) {
-                snapshots().verify(Optional.of(snapshot.id()), snapshot.historyId().equals(history));
+                snapshots()
+                        .verify(Optional.of(snapshot.id()), snapshot.historyId().equals(history));
             }
             count("snapshots_verified", listed.size());
-            return listed.stream().filter(snapshot -> snapshot.historyId().equals(history)).toList();
+            return listed.stream()
+                    .filter(snapshot -> snapshot.historyId().equals(history))
+                    .toList();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.mq.system.chaos.disaster;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
@@ -8,9 +9,26 @@ import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.GroupPartition;
+import io.mq.proto.GroupSettings;
+import io.mq.proto.Message;
+import io.mq.proto.PeekRequest;
+import io.mq.proto.PublishRequest;
+import io.mq.proto.ReceiveRequest;
+import io.mq.proto.SettleRequest;
+import io.mq.proto.SettleResult;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import io.mq.proto.StartPosition;
+import io.mq.proto.SubscribeRequest;
+import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.disaster.DisasterLedger.Content;
+import io.mq.system.chaos.disaster.DisasterLedger.Place;
+import io.mq.system.chaos.workload.Calls;
+import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
 import io.mq.system.chaos.workload.UnavailableRetry;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,26 +40,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
-import com.google.protobuf.ByteString;
-import io.mq.proto.Message;
-import io.mq.proto.Settlement;
-import io.mq.proto.Settlement.Action;
-import io.mq.proto.GroupSettings;
-import io.mq.proto.TopicConfig;
-import io.mq.proto.StartPosition;
-import io.mq.proto.SettleResult;
-import io.mq.proto.SettleRequest;
-import io.mq.proto.ReceiveRequest;
-import io.mq.proto.PublishRequest;
-import io.mq.proto.PeekRequest;
-import io.mq.proto.SubscribeRequest;
-import io.mq.system.chaos.disaster.DisasterLedger.Content;
-import io.mq.system.chaos.disaster.DisasterLedger.Place;
-import io.mq.system.chaos.workload.Calls;
-import io.mq.system.chaos.workload.Connection;
-import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A load whose writes depend on each other across shards. A producer publishes to partition 0. For each partition but
@@ -79,17 +79,28 @@ final class RelayWorkload {
     }
 
     void create(Connection connection, TopicConfig config) {
-        RETRY.call(() -> connection.blocking().createTopic(CreateTopicRequest.newBuilder()
-                .setName(topic).setPartitions(relays + 1).setConfig(config).build()));
+        RETRY.call(() -> connection
+                .blocking()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setPartitions(relays + 1)
+                        .setConfig(config)
+                        .build()));
         // Leases that expire during faults must not turn a message into a dead letter.
-        RETRY.call(() -> connection.blocking().alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
-                .setConsumerGroup(QUEUE_GROUP)
-                .setSettings(GroupSettings.newBuilder().setAckMode(AckMode.QUEUE).setMaxAttempts(100))
-                .build()));
+        RETRY.call(() -> connection
+                .blocking()
+                .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup(QUEUE_GROUP)
+                        .setSettings(GroupSettings.newBuilder()
+                                .setAckMode(AckMode.QUEUE)
+                                .setMaxAttempts(100))
+                        .build()));
     }
 
     void delete(Connection connection) {
-        RETRY.call(() -> connection.blocking().deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build()));
+        RETRY.call(() -> connection
+                .blocking()
+                .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build()));
     }
 
     /** Starts the load, which runs until the clients are closed. */
@@ -120,14 +131,25 @@ final class RelayWorkload {
 
     private void publish(Connection connection, int partition, long causeOffset, long causeId) {
         Content content = new Content(ThreadLocalRandom.current().nextLong(), causeOffset, causeId);
-        long offset = connection.blocking().publish(PublishRequest.newBuilder()
-                .setTopic(topic).setPartition(partition).setPayload(encode(content)).build()).getOffset();
+        long offset = connection
+                .blocking()
+                .publish(PublishRequest.newBuilder()
+                        .setTopic(topic)
+                        .setPartition(partition)
+                        .setPayload(encode(content))
+                        .build())
+                .getOffset();
         ledger.published(new Place(partition, offset), content, Instant.now());
     }
 
     private void relay(Connection connection, int partition) {
-        Iterator<Message> messages = connection.streaming().subscribe(SubscribeRequest.newBuilder()
-                .setTopic(topic).setConsumerGroup(relayGroup(partition)).setConsumerId("relay").build());
+        Iterator<Message> messages = connection
+                .streaming()
+                .subscribe(SubscribeRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup(relayGroup(partition))
+                        .setConsumerId("relay")
+                        .build());
         try {
             messages.forEachRemaining(message -> {
                 if (message.getPartition() == partition) {
@@ -144,10 +166,19 @@ final class RelayWorkload {
         Place next = new Place(message.getPartition(), message.getOffset() + 1);
         // Skip to the newest message: an inconsistent cut shows only if an effect closely follows its cause.
         if (!ledger.isPublished(next)) {
-            publish(connection, next.partition() + 1, message.getOffset(), decode(message).id());
-            connection.blocking().commitOffset(CommitOffsetRequest.newBuilder()
-                    .setTopic(topic).setPartition(next.partition()).setConsumerGroup(relayGroup(next.partition()))
-                    .setOffset(next.offset()).build());
+            publish(
+                    connection,
+                    next.partition() + 1,
+                    message.getOffset(),
+                    decode(message).id());
+            connection
+                    .blocking()
+                    .commitOffset(CommitOffsetRequest.newBuilder()
+                            .setTopic(topic)
+                            .setPartition(next.partition())
+                            .setConsumerGroup(relayGroup(next.partition()))
+                            .setOffset(next.offset())
+                            .build());
             ledger.committed(next, Instant.now());
         }
     }
@@ -161,16 +192,24 @@ final class RelayWorkload {
     }
 
     private List<Message> receive(Connection connection) {
-        return connection.blocking().receive(ReceiveRequest.newBuilder()
-                .setTopic(topic).setConsumerGroup(QUEUE_GROUP).setMessagesMax(PAGE_MESSAGES)
-                .setWait(Calls.millis(LEASE_MILLIS / 2)).setLease(Calls.millis(LEASE_MILLIS)).build()).getMessagesList();
+        return connection
+                .blocking()
+                .receive(ReceiveRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup(QUEUE_GROUP)
+                        .setMessagesMax(PAGE_MESSAGES)
+                        .setWait(Calls.millis(LEASE_MILLIS / 2))
+                        .setLease(Calls.millis(LEASE_MILLIS))
+                        .build())
+                .getMessagesList();
     }
 
     private void settle(Connection connection, List<Message> messages) {
         if (messages.isEmpty()) {
             return;
         }
-        SettleRequest.Builder request = SettleRequest.newBuilder().setTopic(topic).setConsumerGroup(QUEUE_GROUP);
+        SettleRequest.Builder request =
+                SettleRequest.newBuilder().setTopic(topic).setConsumerGroup(QUEUE_GROUP);
         Map<String, Place> acks = new HashMap<>();
         for (Message message : messages) {
             Settlement.Builder settlement = request.addSettlementsBuilder().setToken(message.getToken());
@@ -193,14 +232,17 @@ final class RelayWorkload {
     List<String> check(Connection connection, Instant began) {
         Map<Place, Content> stored = new HashMap<>();
         IntStream.rangeClosed(0, relays).forEach(partition -> read(connection, partition, stored));
-        List<Long> commits = IntStream.range(0, relays).mapToObj(partition -> committed(connection, partition)).toList();
+        List<Long> commits = IntStream.range(0, relays)
+                .mapToObj(partition -> committed(connection, partition))
+                .toList();
         List<String> findings = ledger.compare(began, stored, commits, drain(connection, stored.keySet()));
         ledger.resetTo(stored, commits);
         return findings;
     }
 
     private void read(Connection connection, int partition, Map<Place, Content> stored) {
-        PeekRequest.Builder request = PeekRequest.newBuilder().setTopic(topic).setPartition(partition).setMessagesMax(PAGE_MESSAGES);
+        PeekRequest.Builder request =
+                PeekRequest.newBuilder().setTopic(topic).setPartition(partition).setMessagesMax(PAGE_MESSAGES);
         List<Message> page;
         do {
             page = RETRY.call(() -> connection.blocking().peek(request.build())).getMessagesList();
@@ -212,7 +254,10 @@ final class RelayWorkload {
     }
 
     private long committed(Connection connection, int partition) {
-        FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder().setTopic(topic).setConsumerGroup(relayGroup(partition)).build();
+        FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(relayGroup(partition))
+                .build();
         return RETRY.call(() -> connection.blocking().fetchOffsets(request)).getPartitionsList().stream()
                 .filter(progress -> progress.getPartition() == partition)
                 .mapToLong(GroupPartition::getCommittedOffset)
@@ -243,7 +288,10 @@ final class RelayWorkload {
     private static ByteString encode(Content content) {
         byte[] payload = new byte[MESSAGE_BYTES];
         new Random(content.id()).nextBytes(payload);
-        ByteBuffer.wrap(payload).putLong(content.id()).putLong(content.causeOffset()).putLong(content.causeId());
+        ByteBuffer.wrap(payload)
+                .putLong(content.id())
+                .putLong(content.causeOffset())
+                .putLong(content.causeId());
         return ByteString.copyFrom(payload);
     }
 

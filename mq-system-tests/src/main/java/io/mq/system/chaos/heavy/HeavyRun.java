@@ -1,14 +1,14 @@
 package io.mq.system.chaos.heavy;
 
-import io.mq.testkit.cluster.SnapshotClient;
 import io.mq.proto.TopicConfig;
-import io.mq.testkit.cluster.Retry;
 import io.mq.system.chaos.heavy.Round.Finding;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.Node;
+import io.mq.testkit.cluster.Retry;
 import io.mq.testkit.cluster.SmallDisk;
+import io.mq.testkit.cluster.SnapshotClient;
 import io.mq.testkit.cluster.StuckException;
 import io.mq.testkit.process.ClassArchive;
 import io.mq.testkit.process.ServerOptions;
@@ -50,7 +50,8 @@ public final class HeavyRun {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
     /** Starts a snapshot and a prune during the load of every round. */
-    private static final Map<String, String> SNAPSHOT_SCHEDULE = Map.of("mq.snapshot.interval", "5s", "mq.snapshot.keep", "2");
+    private static final Map<String, String> SNAPSHOT_SCHEDULE =
+            Map.of("mq.snapshot.interval", "5s", "mq.snapshot.keep", "2");
 
     private final HeavyOptions options;
     private final Path directory;
@@ -75,7 +76,12 @@ public final class HeavyRun {
     private Duration longestStall = Duration.ZERO;
 
     public HeavyRun(
-            HeavyOptions options, Path directory, int nodes, Map<String, String> settings, TopicConfig topicDefaults, PrintStream progress) {
+            HeavyOptions options,
+            Path directory,
+            int nodes,
+            Map<String, String> settings,
+            TopicConfig topicDefaults,
+            PrintStream progress) {
         this.options = options;
         this.directory = directory;
         this.nodes = nodes;
@@ -159,8 +165,8 @@ public final class HeavyRun {
         List<CompletableFuture<Void>> load = startDeletions(round);
         for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
             Operation operation = choices.oneOf(operations);
-            Application app =
-                    new Application("r%d.%d-%s".formatted(number, i, operation), round, choices.oneOf(cluster.nodes()), topicDefaults);
+            Application app = new Application(
+                    "r%d.%d-%s".formatted(number, i, operation), round, choices.oneOf(cluster.nodes()), topicDefaults);
             RandomChoices own = choices.split();
             applications.add(app);
             load.add(round.start(app.name(), () -> operation.run(app, own)));

@@ -1,13 +1,13 @@
 package io.mq.system.chaos.disaster;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.system.chaos.disaster.DisasterLedger.Content;
 import io.mq.system.chaos.disaster.DisasterLedger.Place;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DisasterLedgerTest {
