@@ -62,6 +62,12 @@ public final class IncomingSnapshot {
         disk.delete(root.resolve(SnapshotPiece.IMAGE));
         disk.forceDirectory(root);
         deleteUnlistedFiles();
+        for (int piece = 0; piece < pieces.size(); piece++) {
+            if (pieces.get(piece).bytes() == 0) {
+                // A restore or recovery leaves an empty segment for lost offsets. No bytes arrive to create its file.
+                append(piece, ByteBuffer.allocate(0));
+            }
+        }
     }
 
     private void deleteUnlistedFiles() throws IOException {

@@ -324,4 +324,16 @@ class SnapshotTest {
                         .map(name -> new SnapshotPiece(name + "/0/" + "0".repeat(20) + ".log", 0)))
                 .hasSize(2);
     }
+
+    @Test
+    void emptySegmentIsTransferred() throws IOException {
+        sender.fixture.data().checkpoint();
+        Path lost = sender.segments().get(0);
+        sender.fixture.directory().disk().replace(lost, new byte[0]);
+        try (OutgoingSnapshot snapshot = open()) {
+            assertThat(snapshot.pieces()).anyMatch(piece -> piece.bytes() == 0);
+            receiver.install(SnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(receiver.segments()).extracting(Path::getFileName).contains(lost.getFileName());
+    }
 }
