@@ -48,6 +48,10 @@ sealed interface BootstrapDecision {
                                         node.cluster().orElseThrow()));
             }
         }
+        if (members.isEmpty() && self.hasData() && self.shards() > 1 && config.shards().isEmpty()) {
+            // The count comes from restored or recovered data, so it is right whatever the other nodes assume.
+            return new Form();
+        }
         // Once a cluster exists, another joining node with a wrong count must not hold this node up.
         Optional<NodeInfo> other = (members.isEmpty() ? present : members)
                 .stream().filter(node -> node.shards() != self.shards()).findFirst();

@@ -133,6 +133,13 @@ class BootstrapDecisionTest {
     }
 
     @Test
+    void restoredNodeFormsItsClusterEvenIfAnEmptyNodeAssumedOneShard() {
+        NodeInfo restored = NodeInfos.restored("c", 3);
+        ClusterConfig unset = ClusterConfigs.withShards(listed(), OptionalInt.empty());
+        assertThat(BootstrapDecision.of(restored, List.of(A, restored), 0, unset)).isEqualTo(new BootstrapDecision.Form());
+    }
+
+    @Test
     void asksForARestartIfTheClusterAppearsAfterTheShardsWereOpened() {
         List<NodeInfo> present = List.of(A, NodeInfos.withShards("c", 3).withCluster(CLUSTER));
         ClusterConfig unset = ClusterConfigs.withShards(listed(), OptionalInt.empty());

@@ -5,7 +5,7 @@ import io.mq.core.command.FeatureLevels;
 import java.util.Optional;
 import java.util.Set;
 
-/** Creates the {@link NodeInfo} of nodes that have no data and no cluster yet. */
+/** Creates the {@link NodeInfo} of nodes that have no cluster yet. */
 public final class NodeInfos {
 
     private NodeInfos() {}
@@ -15,21 +15,25 @@ public final class NodeInfos {
     }
 
     public static NodeInfo withLevels(String nodeId, int known, int reached) {
-        return of(nodeId, 1, known, reached);
+        return of(nodeId, false, 1, known, reached);
     }
 
     static NodeInfo withShards(String nodeId, int shards) {
-        return of(nodeId, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
+        return of(nodeId, false, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
     }
 
-    private static NodeInfo of(String nodeId, int shards, int knownLevel, int reachedLevel) {
+    static NodeInfo restored(String nodeId, int shards) {
+        return of(nodeId, true, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
+    }
+
+    private static NodeInfo of(String nodeId, boolean hasData, int shards, int knownLevel, int reachedLevel) {
         return new NodeInfo(
                 new NodeAddresses(nodeId, "grpc", "http"),
                 nodeId + ".1",
                 Optional.empty(),
                 nodeId + ":7800",
                 "raft",
-                false,
+                hasData,
                 false,
                 true,
                 shards,

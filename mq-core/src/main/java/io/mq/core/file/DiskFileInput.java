@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Reads a range of an open file as a stream. Closing the stream leaves the file open. */
-public final class DiskFileInput extends InputStream {
+public final class DiskFileInput extends BulkInput {
 
     private final DiskFile file;
     private final long end;
@@ -15,12 +15,6 @@ public final class DiskFileInput extends InputStream {
         this.file = file;
         this.position = position;
         this.end = end;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mq.core.objectstore;
 
+import io.mq.core.file.BulkInput;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -7,7 +8,7 @@ import java.io.InputStream;
  * Checks that an upload has its declared size. The last bytes are returned only after the source has ended, so a store
  * never completes an object whose source fails at its end.
  */
-public final class ExactInput extends InputStream {
+public final class ExactInput extends BulkInput {
 
     private final InputStream source;
     private final String key;
@@ -18,12 +19,6 @@ public final class ExactInput extends InputStream {
         this.source = source;
         this.key = key;
         this.bytes = bytes;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Offsets in the middle of a partition that {@code mq recover} has given up. Every replica lacks them, so tiered storage
+ * Offsets in the middle of a partition that a recovery or restore has given up. Every replica lacks them, so tiered storage
  * may pass them. Any other missing offsets are damage, of which another replica may have an intact copy.
  *
  * <p>A gap is the row {@code gap/<topic id>/<partition>/<start>} of {@link FeatureLevel#NUMBERS}, with the exclusive end
- * as its value. Only a recovery changes these rows.
+ * as its value. No command changes these rows.
  */
 public record LogGap(PartitionId partition, long start, long end) {
 
     private static final String PREFIX = "gap/";
 
-    static List<LogGap> allOf(StateImage image) {
+    public static List<LogGap> allOf(StateImage image) {
         return image.rows(FeatureLevel.NUMBERS).entrySet().stream()
                 .filter(row -> row.getKey().startsWith(PREFIX))
                 .map(row -> parse(row.getKey(), row.getValue()))

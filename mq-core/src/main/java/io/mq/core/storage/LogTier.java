@@ -72,7 +72,8 @@ public final class LogTier {
     /** Returns the end of the gap that contains an offset, or else the offset itself. */
     long skipGap(long offset) {
         Map.Entry<Long, Long> gap = gaps.isEmpty() ? null : gaps.floorEntry(offset);
-        return gap == null ? offset : Math.max(offset, gap.getValue());
+        // Gaps may be adjacent.
+        return gap == null || gap.getValue() <= offset ? offset : skipGap(gap.getValue());
     }
 
     /** Returns the first retained offset that is neither tiered nor in a gap. It never decreases. */
@@ -136,7 +137,7 @@ public final class LogTier {
         List<Pending> pending = new ArrayList<>();
         for (int i = 0; i + 1 < local.length; i++) {
             long next = local[i + 1].baseOffset();
-            if (next > tieredEnd && next <= visibleEnd) {
+            if (next > tieredEnd && next <= visibleEnd && skipGap(local[i].baseOffset()) < next) {
                 Long gap = gaps.higherKey(local[i].baseOffset());
                 long end = gap == null ? next : Math.min(next, gap);
                 pending.add(new Pending(local[i].file(), local[i].baseOffset(), end, local[i].size()));

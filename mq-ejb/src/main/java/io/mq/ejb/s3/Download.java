@@ -1,5 +1,6 @@
 package io.mq.ejb.s3;
 
+import io.mq.core.file.BulkInput;
 import io.mq.core.objectstore.ObjectStoreException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** The content of an object. Resumes after a broken connection, and reports every failure as a failure of the store. */
-final class Download extends InputStream {
+final class Download extends BulkInput {
 
     /** The SDK does not retry once the body has begun, so one reset connection would otherwise end a whole restore. */
     private static final int RESUMES_MAX = 2;
@@ -34,12 +35,6 @@ final class Download extends InputStream {
         this.request = request;
         this.failure = failure;
         this.remainingBytes = Objects.requireNonNullElse(body.response().contentLength(), Long.MAX_VALUE);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.LogGap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
@@ -42,6 +46,9 @@ import java.util.stream.Collectors;
 final class RestoreLoss {
 
     private static final String REPORT = "restore-loss.txt";
+
+    /** Captures the topic id and the partition from a log's directory. Does not match side logs. */
+    private static final Pattern PARTITION = Pattern.compile(".*-([0-9]+)/([0-9]+)");
 
     private final OfflineContext context;
     private final Disk disk;
@@ -110,6 +117,26 @@ final class RestoreLoss {
             sealed.add(image.with(Logs.LOGS, logs));
         }
         return sealed;
+    }
+
+    boolean isEmpty() {
+        return objects.isEmpty();
+    }
+
+    /** Adds the gaps that {@link #salvage} has left in a shard's partitions, so that they do not count as damage. */
+    StateImage recordGaps(StateImage image) {
+        List<LogGap> all = new ArrayList<>(LogGap.allOf(image));
+        for (Gap gap : gaps) {
+            Matcher name = PARTITION.matcher(gap.log);
+            if (name.matches() && gap.end != Long.MAX_VALUE) {
+                PartitionId partition = new PartitionId(Integer.parseInt(name.group(1)), Integer.parseInt(name.group(2)));
+                all.add(new LogGap(partition, gap.start, gap.end));
+            }
+        }
+        all.removeIf(gap -> !image.rows(Logs.LOGS).containsKey(gap.partition()));
+        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+        LogGap.replaceAll(numbers, all);
+        return image.with(FeatureLevel.NUMBERS, numbers);
     }
 
     /** Writes and fsyncs the intact batches of a segment, with a new file after each gap. */

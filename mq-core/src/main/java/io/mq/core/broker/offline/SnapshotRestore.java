@@ -224,9 +224,9 @@ public final class SnapshotRestore {
         Progress progress = new PrintedProgress(context, "Writing " + root);
         progress.expect(segmentBytes());
         List<Step> steps = new ArrayList<>();
-        if (!loss.includesImage()) {
+        if (loss.isEmpty()) {
             // Creating the databases takes seconds, so it runs beside the downloads.
-            steps.add(() -> identity.write(loss.sealAffectedSegments(images)));
+            steps.add(() -> identity.write(images));
         }
         Set<Path> logs = new HashSet<>();
         for (int shard = 0; shard < images.size(); shard++) {
@@ -244,6 +244,9 @@ public final class SnapshotRestore {
         }
         Transfers.forEach(steps, Step::run);
         Transfers.forEach(logs, disk::forceDirectory);
+        if (!loss.isEmpty() && !loss.includesImage()) {
+            identity.write(loss.sealAffectedSegments(images).stream().map(loss::recordGaps).toList());
+        }
     }
 
     /** Returns the size that the image records for each active segment. */
