@@ -25,12 +25,8 @@ public final class SnapshotCommand extends SampledCommand {
     @Mixin
     private StoreMixin store;
 
-    @Option(
-            names = "--rounds",
-            converter = WholeNumber.FromOne.class,
-            defaultValue = "3",
-            description = "Number of rounds. The median is reported. Default: 3.")
-    private int rounds;
+    @Mixin
+    private RoundsMixin rounds;
 
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
@@ -39,7 +35,7 @@ public final class SnapshotCommand extends SampledCommand {
         SnapshotClient snapshots = new SnapshotClient(node);
         NumberedTopic topic = NumberedTopic.create(node, false);
         topic.publish(store.messages());
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds.count(); round++) {
             sync(directory);
             long start = System.nanoTime();
             snapshots.await(snapshots.startCreate(true));
@@ -54,7 +50,7 @@ public final class SnapshotCommand extends SampledCommand {
         add("second_snapshot_percent", 100 * add("second_snapshot_mib", second.addedBytes() / MIB) / firstMib);
 
         node.kill();
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds.count(); round++) {
             compareWithCopy("restore", secondsToRestore(node, second), node, directory);
             compareWithCopy("single_pass", secondsToRestore(node, second, "--single-pass"), node, directory);
         }

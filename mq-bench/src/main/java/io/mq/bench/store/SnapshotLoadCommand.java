@@ -32,12 +32,8 @@ public final class SnapshotLoadCommand extends SampledCommand {
     @Mixin
     private StoreMixin store;
 
-    @Option(
-            names = "--rounds",
-            converter = WholeNumber.FromOne.class,
-            defaultValue = "3",
-            description = "Number of rounds. The median is reported. Default: 3.")
-    private int rounds;
+    @Mixin
+    private RoundsMixin rounds;
 
     @Option(
             names = "--seconds",
@@ -66,7 +62,7 @@ public final class SnapshotLoadCommand extends SampledCommand {
         // Warm up both paths, so that the first round does not measure the JIT compiler.
         load.perSecond();
         snapshots.create(true);
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds.count(); round++) {
             compare("full_speed", 0, load, snapshots);
             compare("paced", rate, load, snapshots);
         }

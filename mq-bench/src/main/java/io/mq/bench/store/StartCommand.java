@@ -1,5 +1,6 @@
 package io.mq.bench.store;
 
+import picocli.CommandLine.Mixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.ServerMemory;
@@ -25,16 +26,12 @@ public final class StartCommand extends SampledCommand {
             description = "The server jar of the other version.")
     private Path baselineJar;
 
-    @Option(
-            names = "--rounds",
-            converter = WholeNumber.FromOne.class,
-            defaultValue = "3",
-            description = "Number of rounds. The median is reported. Default: 3.")
-    private int rounds;
+    @Mixin
+    private RoundsMixin rounds;
 
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds.count(); round++) {
             start(
                     "baseline",
                     ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar),
