@@ -1,6 +1,5 @@
 package io.mq.bench.store;
 
-import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.Directories;
 import io.mq.testkit.cluster.Cluster;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Measures the speed of snapshots and restores, and the size of an incremental snapshot. */
 @Command(

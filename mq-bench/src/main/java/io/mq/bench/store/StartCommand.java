@@ -1,7 +1,5 @@
 package io.mq.bench.store;
 
-import picocli.CommandLine.Mixin;
-import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.ServerMemory;
 import io.mq.testkit.process.Login;
@@ -10,6 +8,7 @@ import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures what this version adds to the start of a node that has no object store. */

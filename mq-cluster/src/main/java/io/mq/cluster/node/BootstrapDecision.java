@@ -48,7 +48,10 @@ sealed interface BootstrapDecision {
                                         node.cluster().orElseThrow()));
             }
         }
-        if (members.isEmpty() && self.hasData() && self.shards() > 1 && config.shards().isEmpty()) {
+        if (members.isEmpty()
+                && self.hasData()
+                && self.shards() > 1
+                && config.shards().isEmpty()) {
             // The count comes from restored or recovered data, so it is right whatever the other nodes assume.
             return new Form();
         }

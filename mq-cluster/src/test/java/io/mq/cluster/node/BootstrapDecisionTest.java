@@ -136,7 +136,8 @@ class BootstrapDecisionTest {
     void restoredNodeFormsItsClusterEvenIfAnEmptyNodeAssumedOneShard() {
         NodeInfo restored = NodeInfos.restored("c", 3);
         ClusterConfig unset = ClusterConfigs.withShards(listed(), OptionalInt.empty());
-        assertThat(BootstrapDecision.of(restored, List.of(A, restored), 0, unset)).isEqualTo(new BootstrapDecision.Form());
+        assertThat(BootstrapDecision.of(restored, List.of(A, restored), 0, unset))
+                .isEqualTo(new BootstrapDecision.Form());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.mq.core.file;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Reads a range of an open file as a stream. Closing the stream leaves the file open. */

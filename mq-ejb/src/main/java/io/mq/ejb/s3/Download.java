@@ -3,7 +3,6 @@ package io.mq.ejb.s3;
 import io.mq.core.file.BulkInput;
 import io.mq.core.objectstore.ObjectStoreException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Objects;
 import java.util.function.Function;
 import software.amazon.awssdk.core.ResponseInputStream;

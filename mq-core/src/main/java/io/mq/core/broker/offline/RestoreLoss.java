@@ -1,9 +1,5 @@
 package io.mq.core.broker.offline;
 
-import io.mq.core.state.FeatureLevel;
-import io.mq.core.state.LogGap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
@@ -18,6 +14,8 @@ import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.Catalog;
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.LogGap;
 import io.mq.core.state.Logs;
 import io.mq.core.state.StateImage;
 import io.mq.core.storage.LogState;
@@ -37,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -129,7 +129,8 @@ final class RestoreLoss {
         for (Gap gap : gaps) {
             Matcher name = PARTITION.matcher(gap.log);
             if (name.matches() && gap.end != Long.MAX_VALUE) {
-                PartitionId partition = new PartitionId(Integer.parseInt(name.group(1)), Integer.parseInt(name.group(2)));
+                PartitionId partition =
+                        new PartitionId(Integer.parseInt(name.group(1)), Integer.parseInt(name.group(2)));
                 all.add(new LogGap(partition, gap.start, gap.end));
             }
         }

@@ -245,7 +245,9 @@ public final class SnapshotRestore {
         Transfers.forEach(steps, Step::run);
         Transfers.forEach(logs, disk::forceDirectory);
         if (!loss.isEmpty() && !loss.includesImage()) {
-            identity.write(loss.sealAffectedSegments(images).stream().map(loss::recordGaps).toList());
+            identity.write(loss.sealAffectedSegments(images).stream()
+                    .map(loss::recordGaps)
+                    .toList());
         }
     }
 

@@ -1,7 +1,5 @@
 package io.mq.core.broker.offline;
 
-import io.mq.core.message.PartitionId;
-import io.mq.core.state.LogGap;
 import static io.mq.batch.Records.record;
 import static io.mq.core.broker.offline.SampleSnapshot.KEY;
 import static io.mq.core.broker.offline.SampleSnapshot.KEY_SETTING;
@@ -28,9 +26,11 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.Due;
+import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.state.LogGap;
 import io.mq.core.state.StateImage;
 import io.mq.core.storage.DataDirectory;
 import java.io.ByteArrayOutputStream;
@@ -295,8 +295,12 @@ class SnapshotRestoreTest {
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(lost);
         assertThatThrownBy(() -> node.fetch("orders", 0, 0)).hasCauseInstanceOf(BrokerException.class);
-        assertThat(LogGap.allOf(checkpoint)).containsExactlyInAnyOrder(new LogGap(new PartitionId(1, 0), 0, 1), new LogGap(new PartitionId(2, 0), 1, 2));
-        await().atMost(Duration.ofMinutes(1)).until(() -> store.objects.keySet().stream().anyMatch(key -> key.contains("/tier/2/0/00000000000000000002-")));
+        assertThat(LogGap.allOf(checkpoint))
+                .containsExactlyInAnyOrder(
+                        new LogGap(new PartitionId(1, 0), 0, 1), new LogGap(new PartitionId(2, 0), 1, 2));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> store.objects.keySet().stream()
+                        .anyMatch(key -> key.contains("/tier/2/0/00000000000000000002-")));
         assertThat(node.fetch("orders", 0, 1)).containsExactly("second");
         assertThat(node.fetch("history", 0, 2)).containsExactly("c");
         assertThat(node.publish("orders", 0, "third").offset()).isEqualTo(2);
