@@ -1,5 +1,6 @@
 package io.mq.client.internal.support;
 
+import java.util.Locale;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -136,7 +137,7 @@ public final class Errors {
      * @param last the failure of the last attempt, or null
      */
     public static MqException noServer(Duration deadline, MqException last) {
-        String text = "the server did not respond within " + deadline;
+        String text = "the server did not respond within " + format(deadline);
         return of(
                 Status.DEADLINE_EXCEEDED
                         .withDescription(
@@ -158,7 +159,7 @@ public final class Errors {
         return clientError(
                 Code.DEADLINE_EXCEEDED,
                 MqException.DELIVERY_TIMEOUT,
-                "the message was not stored within %s, and will not be stored later".formatted(timeout),
+                "the message was not stored within %s, and will not be stored later".formatted(format(timeout)),
                 true,
                 false);
     }
@@ -166,12 +167,12 @@ public final class Errors {
     public static MqException outcomeUnknown(Duration timeout) {
         return unconfirmed(
                 "the message was sent but not confirmed within %s; it may have been stored, so resending it may create a duplicate"
-                        .formatted(timeout));
+                        .formatted(format(timeout)));
     }
 
     public static MqException commitUnconfirmed(Duration timeout) {
         return unconfirmed("the commit was not confirmed within %s; it may have been applied, and is safe to repeat"
-                .formatted(timeout));
+                .formatted(format(timeout)));
     }
 
     private static MqException unconfirmed(String message) {
@@ -212,5 +213,10 @@ public final class Errors {
                 "received a corrupt batch from %s: %s".formatted(partition, damage),
                 true,
                 false);
+    }
+
+    /** Formats a duration as the manual writes it, such as {@code 1m30s}. */
+    static String format(Duration duration) {
+        return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

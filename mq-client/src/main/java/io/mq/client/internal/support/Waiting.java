@@ -27,7 +27,7 @@ public final class Waiting {
             throw cause;
         } catch (TimeoutException e) {
             throw Errors.of(Status.DEADLINE_EXCEEDED
-                    .withDescription("%s: timed out after %s".formatted(what, atMost))
+                    .withDescription("%s: timed out after %s".formatted(what, Errors.format(atMost)))
                     .withCause(e)
                     .asRuntimeException());
         } catch (InterruptedException e) {

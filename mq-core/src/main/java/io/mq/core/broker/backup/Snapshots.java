@@ -220,7 +220,7 @@ public final class Snapshots {
 
     private void createAndPrune(SnapshotOperations steps, JobProgress job) throws IOException {
         steps.create(false, job);
-        var unused = enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), pruning));
+        var unused = remember(enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), pruning)));
     }
 
     private void cleanUp(SnapshotOperations steps, JobProgress job) throws IOException {
@@ -239,7 +239,10 @@ public final class Snapshots {
                     "at most %d snapshot jobs can wait or run; try again when one has finished"
                             .formatted(UNFINISHED_JOBS_MAX));
         }
-        JobProgress job = enqueue(kind, work);
+        return remember(enqueue(kind, work));
+    }
+
+    private synchronized SnapshotJob remember(JobProgress job) {
         jobs.addFirst(job);
         if (jobs.size() > REMEMBERED_JOBS_MAX) {
             jobs.removeLast();

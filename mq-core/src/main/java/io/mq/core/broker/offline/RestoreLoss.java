@@ -58,13 +58,16 @@ final class RestoreLoss {
     private final Set<Gap> gaps =
             new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
 
-    /** @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown */
+    /**
+     * @param log the log's directory, which includes the topic id
+     * @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown
+     */
     private record Gap(String log, long start, long end) {
 
         @Override
         public String toString() {
             return "Lost: %s, offsets %d to %s"
-                    .formatted(log, start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
+                    .formatted(log.replaceFirst("-[0-9]+/", "/"), start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
         }
     }
 

@@ -273,6 +273,7 @@ class SnapshotsTest {
         fixture.passTime(Duration.ofHours(1));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(repository.ids(history)).containsExactly(new SnapshotId(history, 2)));
+        assertThat(finished(snapshots().status().jobs().get(0)).pruned()).containsExactly(new SnapshotId(history, 1));
     }
 
     @Test

@@ -289,7 +289,7 @@ class SnapshotRestoreTest {
         node.start();
 
         String lost =
-                "Lost: history-2/0, offsets 0 to 0\nLost: history-2/0, offsets 1 to 1\nLost: orders-1/0, offsets 0 to 0\n";
+                "Lost: history/0, offsets 0 to 0\nLost: history/0, offsets 1 to 1\nLost: orders/0, offsets 0 to 0\n";
         assertThat(printed()).contains(lost);
         assertThat(disk.content(root.resolve("restore-loss.txt")))
                 .asString(StandardCharsets.UTF_8)
