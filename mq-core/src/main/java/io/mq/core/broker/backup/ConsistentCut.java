@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Checkpoints all shards so that no effect is saved without its cause. For example, a consumer's offset commit is never
- * saved without the message that the consumer had first published to another shard.
+ * Takes a consistent cut: one checkpoint per shard, such that no effect is saved without its cause. For example, if a
+ * consumer publishes a message to one shard and then commits its offset in another, the commit is never saved without
+ * the message.
  *
  * <p>One node submits a {@link CutCommand} to every shard. Each replica pauses after that entry until its node has seen
  * the cut in all shards. So no client learns of a command after the cut before all cut commands are committed, and

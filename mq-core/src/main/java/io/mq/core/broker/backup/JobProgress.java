@@ -22,7 +22,7 @@ final class JobProgress implements Progress {
     private static final Logger LOG = System.getLogger(JobProgress.class.getName());
     private static final int PROBLEMS_MAX = 100;
 
-    /** The longest sleep between two checks for an abort, and the idle time that a job may make up for in a burst. */
+    /** The longest sleep between two checks for an abort. Also the most idle time that counts towards a burst. */
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String id;

@@ -13,7 +13,7 @@ final class KnownDamage {
 
     private final Set<StoredObject> missing = new HashSet<>();
 
-    /** The findings of deep verifications, which a check of the sizes cannot disprove. */
+    /** The objects that failed a deep verification. A later check of sizes alone does not clear them. */
     private final Set<StoredObject> corrupt = new HashSet<>();
 
     private long snapshotNumber;

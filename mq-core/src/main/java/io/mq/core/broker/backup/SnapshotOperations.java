@@ -43,7 +43,7 @@ final class SnapshotOperations {
 
     private static final Logger LOG = System.getLogger(SnapshotOperations.class.getName());
 
-    /** The timeout of each attempt at a cut. Later attempts allow more, so that an overloaded cluster succeeds too. */
+    /** The timeout of each attempt at a cut. It grows, so that an overloaded cluster can succeed too. */
     private static final List<Duration> CUT_TIMEOUTS =
             Stream.of(1, 1, 2, 4).map(Duration::ofSeconds).toList();
 
@@ -145,7 +145,7 @@ final class SnapshotOperations {
         SnapshotSummary summary = manifest.summary();
         Map<StoredObject, String> problems = SnapshotVerifier.verify(store, manifest, false, Progress.NONE);
         problems.values().forEach(job::problem);
-        // No retry brings back a lost tiered segment, so failing for one would prevent every backup of the other data.
+        // Tolerate lost tiered segments. A retry cannot restore them, so failing here would block all further backups.
         if (manifest.tiered().filter(problems::containsKey).count() < problems.size()) {
             throw failed(
                     "objects disappeared from the store during the snapshot; check that nothing else changes the store, and try again");
@@ -227,7 +227,10 @@ final class SnapshotOperations {
         }
     }
 
-    /** Begins the epoch only after the dead segments are known, which fences any snapshot that still refers to them. */
+    /**
+     * Prunes in a new epoch. The epoch begins after {@code deadTiered} was computed, so an unfinished snapshot that
+     * still refers to those segments can no longer commit.
+     */
     private List<SnapshotId> prune(int keep, Set<String> deadTiered, Progress progress) throws IOException {
         try {
             return SnapshotPruner.prune(store, beginEpoch(), keep, deadTiered, damage.objects(), progress);

@@ -107,7 +107,7 @@ public final class Snapshots {
         return submit(SnapshotJob.Kind.VERIFY, (steps, job) -> steps.verify(id, isDeep, job));
     }
 
-    /** Deletes all but this cluster's newest snapshots. The default number is {@code mq.snapshot.keep}. */
+    /** Deletes this cluster's snapshots except the newest {@code keep}, which defaults to {@code mq.snapshot.keep}. */
     public SnapshotJob prune(OptionalInt keep) {
         int kept = keep.orElse(config.keep());
         if (kept < 1) {
