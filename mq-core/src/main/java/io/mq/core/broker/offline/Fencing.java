@@ -12,8 +12,8 @@ import java.util.Map;
 
 /**
  * Raises the counters in a shard's state beyond the values that the old cluster may have reached since the state was
- * saved. Its producers and consumers are then rejected, instead of continuing at offsets that now mean other messages.
- * Lease tokens are random, and need no change.
+ * saved. The old cluster's producers and consumers are then rejected, instead of continuing at offsets that now hold
+ * different messages. Lease tokens are random, and need no change.
  */
 final class Fencing {
 
@@ -29,7 +29,7 @@ final class Fencing {
 
     static StateImage apply(StateImage image, int shard, Instant now) {
         Map<Long, ProducerState> producers = new HashMap<>(image.rows(ProducerStates.PRODUCERS));
-        // The producers count as used now, because an expired producer would no longer be fenced.
+        // Reset each producer's last-use time, because an expired producer would no longer be fenced.
         producers.replaceAll((id, producer) ->
                 new ProducerState(id, Math.addExact(producer.epoch(), EPOCH_STEP), now.toEpochMilli()));
 

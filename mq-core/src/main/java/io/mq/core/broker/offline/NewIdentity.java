@@ -53,8 +53,8 @@ public final class NewIdentity {
     }
 
     /**
-     * Durably blocks starts. The marker records the new history, so that a repeated attempt finds the objects that an
-     * interrupted one has copied.
+     * Durably writes the marker that prevents a node from starting. The marker records the new history id, so that a
+     * retry finds the objects that an interrupted attempt has copied.
      */
     public static NewIdentity begin(OfflineContext context, StartBlocker blocker) throws IOException {
         Disk disk = context.disk();
@@ -122,7 +122,7 @@ public final class NewIdentity {
     private StateImage detach(StateImage image) {
         // A new Raft log starts at term 0. To a cluster, index 0 would mean that the node has no data.
         LogPosition position = LogPosition.of(Math.max(1, image.applied().index()));
-        // Older versions would ignore the history and the retention hold.
+        // Raise the feature level, because older versions would ignore the history id and the retention hold.
         Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
         numbers.merge(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_4, Math::max);
         StateImage moved =
@@ -151,14 +151,14 @@ public final class NewIdentity {
         disk.forceDirectory(shard.topics().getParent());
     }
 
-    /** Gives the files to the node's OS user, and durably allows starts. */
+    /** Makes the node's OS user the owner of the files, and durably removes the marker so that the node can start. */
     public void finish() throws IOException {
         context.chown().accept(root);
         disk.delete(blocker.file(root));
         disk.forceDirectory(root);
     }
 
-    /** Ends like {@link #finish}, but blocks starts until another command has completed the directory. */
+    /** Like {@link #finish}, but the node cannot start until the command {@code next} has also finished. */
     void handOver(StartBlocker next) throws IOException {
         context.chown().accept(root);
         disk.rename(blocker.file(root), next.file(root));

@@ -29,7 +29,7 @@ import java.util.function.Function;
  *
  * @param out receives the result
  * @param progress receives progress reports and warnings
- * @param chown gives a directory tree to the OS user who runs the node, if this process runs as root
+ * @param chown makes the node's OS user the owner of a directory tree, if this process runs as root
  */
 public record OfflineContext(
         Configuration configuration,

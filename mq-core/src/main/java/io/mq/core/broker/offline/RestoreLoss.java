@@ -40,8 +40,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Restores around the missing and damaged objects of a snapshot, and reports the lost offsets. They become gaps in
- * their logs, so the rest of the state stays valid. Thread-safe once all objects have been added.
+ * Restores the intact data of a snapshot that has missing or damaged objects, and reports the lost offsets. Those
+ * offsets become gaps in their logs, so the rest of the state stays valid. Thread-safe once all objects have been
+ * added.
  */
 final class RestoreLoss {
 
@@ -219,7 +220,7 @@ final class RestoreLoss {
         BatchWriter(Path first) throws IOException {
             directory = first.getParent();
             nextOffset = NumberedFile.numberOf(first);
-            // This file may stay empty. A log opens only if it has a file at its start.
+            // This file may stay empty, but a log opens only if a segment file covers its start offset.
             file = disk.create(first);
         }
 

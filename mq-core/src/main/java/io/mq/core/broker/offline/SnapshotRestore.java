@@ -192,7 +192,7 @@ public final class SnapshotRestore {
     @SuppressWarnings("try") // The lock only needs to be held.
     private void write(List<StateImage> images) throws IOException {
         disk.createDirectories(root);
-        // A repeated attempt takes the node's user from the owner of this directory.
+        // Set the owner now, because a retry determines the node's OS user from the owner of this directory.
         context.chown().accept(root);
         try (Closeable lock = DataDirectory.lockFor(StartBlocker.RESTORE, disk, root)) {
             // A node may have run here while the snapshot was verified.
@@ -225,7 +225,7 @@ public final class SnapshotRestore {
         progress.expect(segmentBytes());
         List<Step> steps = new ArrayList<>();
         if (loss.isEmpty()) {
-            // Creating the databases takes seconds, so it runs beside the downloads.
+            // Creating the databases takes seconds, so it runs in parallel with the downloads.
             steps.add(() -> identity.write(images));
         }
         Set<Path> logs = new HashSet<>();
@@ -270,7 +270,8 @@ public final class SnapshotRestore {
                 });
             }
             if (segment.isDamaged() && file.size() < bytesMin) {
-                // A truncated active segment would stop the start, whereas zeros fail only the reads of those batches.
+                // Pad with zeros. A truncated active segment would prevent the node from starting, whereas padding
+                // fails only the reads of the missing batches.
                 file.writeFully(ByteBuffer.allocate(1), bytesMin - 1L);
             }
             file.force();

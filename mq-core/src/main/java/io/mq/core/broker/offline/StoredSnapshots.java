@@ -126,8 +126,8 @@ public record StoredSnapshots(OfflineContext context, ObjectStore store) {
         Map<History, SnapshotSummary> newest = new LinkedHashMap<>();
         listing.snapshots().forEach(each -> newest.putIfAbsent(each.id().history(), each));
         if (newest.size() > 1) {
-            // The latest history may be a trial restore, or a node that was started on an empty disk after the
-            // disaster.
+            // Do not guess: the latest history may belong to a trial restore, or to a node that was started on an empty
+            // disk after the disaster.
             print(context.progress(), newest.values());
             throw chooseAnother(
                     StartupFailure.BAD_CONFIGURATION,
