@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * Works out the offsets of one log's batches in the journal. The journal does not record offsets, so without a replay
- * they follow only from finding the neighbouring batches in the segments.
+ * Determines the offsets of one log's batches in the journal. The journal does not record offsets, so when a replay is
+ * impossible they are inferred from the neighbouring batches that the segments still contain.
  *
  * <pre>
  * journal    a b c d e f
@@ -24,10 +24,10 @@ import java.util.zip.CRC32C;
  */
 final class BatchMatcher {
 
-    /** How long before the journal's first batch the original of a producer's retry is looked for. */
+    /** How far before the journal's oldest batch to search the segments for the original of a retried batch. */
     private static final long RETRY_MILLIS = Duration.ofHours(1).toMillis();
 
-    /** Batches get their time before they are ordered, so a later batch can be this much older. */
+    /** Batches are timestamped before they are ordered, so timestamps in a log can go backwards by this much. */
     private static final long REORDERING_MILLIS = 1000;
 
     private final List<Journaled> batches = new ArrayList<>();
@@ -57,7 +57,7 @@ final class BatchMatcher {
         }
     }
 
-    /** Equal for a batch and its retries, although a retry has another time and, if encrypted, other bytes. */
+    /** Identifies a batch across retries, which differ in their timestamps and, if encrypted, in their bytes. */
     private record Fingerprint(long producer, long sequenceOrTime, int count, long content) {
 
         static Fingerprint of(RecordBatch batch) {
@@ -127,7 +127,8 @@ final class BatchMatcher {
                 offsets.computeIfAbsent(fingerprint, first -> new ArrayList<>()).add(stored.baseOffset());
             }
         });
-        // Equal messages can be published within a millisecond. Any surplus in the segments precedes the journal.
+        // Identical batches published in the same millisecond share a fingerprint. If the segments have more of them
+        // than the journal, skip the earliest, which predate the journal.
         offsets.forEach((fingerprint, found) -> {
             Iterator<Journaled> equal = wanted.get(fingerprint).iterator();
             found.stream()
@@ -136,7 +137,10 @@ final class BatchMatcher {
         });
     }
 
-    /** Puts the first batches into a gap if they fit it exactly, and no applied batch is left over. */
+    /**
+     * Assigns the offsets in {@code range} to a prefix of {@code batches}, and returns whether it did. The range must
+     * be one of the gaps, and the prefix must fill it exactly and include every applied batch.
+     */
     private static boolean fill(List<Journaled> batches, Range range, List<Range> gaps) {
         int used = 0;
         long count = 0;

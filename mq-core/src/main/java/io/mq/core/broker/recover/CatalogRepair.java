@@ -39,7 +39,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Derives one list of topics and keys from all shards' states, stranded commands and directories. */
+/**
+ * Derives one list of topics and keys from all shards' states, directories and stranded commands (the commands after a
+ * gap in the journal; see {@link ShardDraft}).
+ */
 final class CatalogRepair {
 
     /** The default retention could delete messages that the lost settings would have kept. */
@@ -146,7 +149,7 @@ final class CatalogRepair {
             }
             String withId = path.getFileName().toString();
             String name = withId.substring(0, withId.lastIndexOf('-'));
-            // A name that was cut needs the id to stay unique.
+            // A name that may have been truncated keeps its id suffix, so that it stays unique.
             addUnknown(id.getAsInt(), name.length() < ShardDirectory.TOPIC_NAME_CHARS_MAX ? name : withId);
             Topic topic = topics.get(id.getAsInt());
             if (!shard.directory().topic(topic).equals(path)) {
@@ -211,9 +214,9 @@ final class CatalogRepair {
         }
     }
 
-    /** Adds the topics that were created after the gap and have no directory. */
+    /** Adds the topics that were created after the gap in the journal and have no directory. */
     private void addEmptyTopics() throws IOException {
-        // The old ids are unknown, so stay clear of those that stranded commands and keys refer to.
+        // The original ids of these topics are unknown. Assign ids above those of deleted topics and topic keys.
         nextTopicId = Stream.concat(deleted.stream(), keys.values().stream().map(TopicKey::topicId))
                 .map(id -> id + 1)
                 .reduce(nextTopicId, Math::max);
@@ -234,7 +237,7 @@ final class CatalogRepair {
 
     private void update(ShardDraft shard) throws IOException {
         shard.change(state -> {
-            // Placements are saved only from a certain level on. The new identity needs this level anyway.
+            // Older feature levels do not save partition placements. NewIdentity raises the level to this one anyway.
             ShardDraft.apply(state, new RaiseLevelCommand(FeatureLevels.RELEASE_0_4));
             state.catalog().topics().stream()
                     .filter(topic -> !topics.containsKey(topic.id()))

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> emptied, Map<Path, FileEdit> edits) {
 
     /**
-     * Collects the changes on an overlay.
+     * Collects the changes that were made on an overlay.
      *
      * @param replaced further files and directories to move aside, if they exist
      * @param preserved further files to copy aside, if they exist

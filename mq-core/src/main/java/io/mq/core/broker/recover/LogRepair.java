@@ -162,7 +162,7 @@ final class LogRepair {
 
     /** Records that retention had deleted the messages before an offset. */
     void expireBefore(long offset) {
-        // The command states what retention wanted. Stored messages may have been kept for a queue.
+        // The offset is only what retention requested. Earlier messages may have been kept for a queue group.
         knownStart = Math.max(knownStart, Math.min(offset, firstStored().orElse(offset)));
         knownEnd = Math.max(knownEnd, knownStart);
     }
@@ -173,7 +173,7 @@ final class LogRepair {
     }
 
     /**
-     * Chooses the objects that the log refers to.
+     * Chooses the tiered segments that the repaired log will refer to.
      *
      * @param isStartKnown false if objects before a gap may have expired, and exist only because a snapshot needs them
      */
@@ -189,7 +189,8 @@ final class LogRepair {
         Range span = new Range(knownStart, byEnd.lastKey());
         long allLocalFrom =
                 span.without(stored()).stream().mapToLong(Range::end).max().orElse(knownStart);
-        // If local copies can replace a missing object, the tiered part ends there, and the node uploads them again.
+        // If local segments can replace a missing object, end the tiered part before that object. The node then uploads
+        // those segments again.
         long end = span
                 .without(byEnd.values().stream().map(LogRepair::offsetsOf).toList())
                 .stream()
@@ -207,7 +208,10 @@ final class LogRepair {
         tiered = List.copyOf(series);
     }
 
-    /** A segment grows beyond its object if a crash undid the roll that had completed it. */
+    /**
+     * Returns whether the local segment extends beyond its uploaded object. This happens if a crash undid the segment
+     * roll, and more batches were then appended.
+     */
     private boolean isOutgrown(TieredSegment object) {
         Run local = segments.get(object.baseOffset());
         return local != null && local.offsets.end() > object.endOffset();
@@ -290,7 +294,7 @@ final class LogRepair {
                 tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
         Set<Range> objects = tiered.stream().map(LogRepair::offsetsOf).collect(Collectors.toSet());
         for (Run run : List.copyOf(segments.values())) {
-            // Readers prefer a local copy to its object, so an incomplete copy must go.
+            // Delete an incomplete local copy, because readers would use it instead of the tiered segment.
             if (run.offsets.end() <= localStart && !objects.contains(run.offsets)) {
                 segments.remove(run.offsets.start());
                 disk.delete(file(run.offsets.start()));

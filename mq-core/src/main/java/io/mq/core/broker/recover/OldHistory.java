@@ -29,7 +29,7 @@ record OldHistory(ObjectStore store, History history) {
     /** The value of {@code --history} that ignores the store. */
     static final String NONE = "none";
 
-    /** Finds the history of a node that has lost the id. Refuses to choose among several. */
+    /** Returns the store's only history, for a node that has lost its history id. Throws if there are several. */
     static Optional<OldHistory> guess(ObjectStore store) throws IOException {
         Set<String> ids = new TreeSet<>();
         store.list("", (key, bytes) -> {

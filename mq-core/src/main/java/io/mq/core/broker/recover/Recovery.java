@@ -24,11 +24,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs {@code mq recover}: plans, reports, asks, and carries out the plan.
+ * Runs {@code mq recover}: makes a plan, prints its report, asks for confirmation, and carries out the plan.
  *
  * <h2>Durability</h2>
- * Starts are blocked and the plan is durable before any stored data changes. A run that finds a plan repeats all its
- * steps. A run that finds none sees either the untouched data or the finished result, and can plan again.
+ * Before any stored data changes, a marker prevents the node from starting and the plan is saved durably. A run that
+ * finds a saved plan repeats all its steps. A run that finds none sees either the untouched data or the finished
+ * result, and can plan again.
  */
 public final class Recovery {
 
@@ -42,7 +43,7 @@ public final class Recovery {
 
     /**
      * @param confirmation asks whether to proceed, after the report has been printed
-     * @param history the node's history id, {@code none}, or empty to find it out
+     * @param history the node's history id, {@code none} to ignore the object store, or empty to detect the id
      * @param serverOptions the settings from the command line, which the node needs too
      */
     public record Options(boolean isDryRun, BooleanSupplier confirmation, String history, String serverOptions) {
@@ -72,7 +73,7 @@ public final class Recovery {
     @SuppressWarnings("try") // The lock only needs to be held.
     private void run(Readers readers) throws IOException {
         requireDataDirectory();
-        // Locking would create a missing lock file, and without that file no node is running.
+        // A dry run must not create the lock file. If that file is missing, no node is running anyway.
         boolean needsLock = !options.isDryRun || disk.exists(root.resolve("lock"));
         try (Closeable lock = needsLock ? DataDirectory.lockFor(StartBlocker.RECOVER, disk, root) : null) {
             boolean isResumed = StartBlocker.RECOVER.isSet(disk, root) && disk.exists(root.resolve(PLAN));

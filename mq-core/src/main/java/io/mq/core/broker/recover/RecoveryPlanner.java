@@ -126,7 +126,7 @@ final class RecoveryPlanner {
             Optional<OldHistory> history = shard.hasWholeCheckpoint() ? Optional.empty() : findHistory();
             Optional<StateImage> snapshot =
                     history.isPresent() ? history.get().newestImage(shard.number(), report) : Optional.empty();
-            // The snapshot may need a master key that has been retired since, without which the node would not start.
+            // The snapshot may need a master key that has since been retired. The node cannot start without that key.
             snapshot.ifPresent(image -> new RequiredKeys(context.keyring()).check(image));
             shard.replay(snapshot.orElse(StateImage.EMPTY));
         }
@@ -160,7 +160,10 @@ final class RecoveryPlanner {
         return guessed;
     }
 
-    /** Returns whether the node may have required sign-in. If the users are lost, only other files can tell. */
+    /**
+     * Returns whether the node may have required sign-in. If the catalog is incomplete, a {@code security/} or
+     * {@code audit/} directory also counts as evidence.
+     */
     private boolean checkProtection() throws IOException {
         ShardDraft catalog = shards.get(0);
         boolean isProtected = !catalog.isComplete()

@@ -70,7 +70,7 @@ final class RecoveryReport {
     }
 
     /**
-     * @param isComplete whether the state that recorded the log was complete
+     * @param isComplete whether the state of the log's shard is {@linkplain ShardDraft#isComplete complete}
      * @param rescheduled the messages whose due times were found in stranded commands
      */
     void log(Topic topic, PartitionId log, LogRepair.Result result, boolean isComplete, List<Range> rescheduled) {

@@ -33,8 +33,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * One shard's state while it is being recovered. Commands that follow the state without a gap are replayed exactly.
- * The commands after a gap are <em>stranded</em>: their results depended on the missing ones, so only some can be used.
+ * One shard's state while it is being recovered. Commands are replayed up to the first gap in the journal. The commands
+ * after that gap are called <em>stranded</em>. Their results may depend on the missing commands, so only some of them
+ * can be used.
  */
 final class ShardDraft {
 
@@ -128,7 +129,7 @@ final class ShardDraft {
                 .orElse("the checkpoint is missing"));
     }
 
-    /** @param fallback an earlier state of this shard, for use if the checkpoint is not whole */
+    /** @param fallback an earlier state of this shard, used if the checkpoint is missing or not fully readable */
     void replay(StateImage fallback) throws IOException {
         image = hasWholeCheckpoint() ? image : fallback;
         long base = image.applied().index();
@@ -169,7 +170,7 @@ final class ShardDraft {
                     ? Optional.empty()
                     : Optional.of("the journal is missing or outdated");
         }
-        // A sound journal need not reach back to an earlier state than the checkpoint.
+        // Even an intact journal may begin after the fallback state, so that gap does not count as damage.
         return hasWholeCheckpoint() || appliedIndex > base
                 ? JournalSalvage.findDamage(disk, directory.journal(), base)
                 : Optional.empty();
@@ -182,7 +183,7 @@ final class ShardDraft {
             if (!(e.getCause() instanceof CorruptFileException damage)) {
                 throw e.getCause();
             }
-            // A large batch is only in its segment, and later offsets depend on it.
+            // Stop the replay: a large batch is stored only in its segment, and later offsets depend on that batch.
             found(damage.finding());
             return false;
         }
@@ -201,7 +202,8 @@ final class ShardDraft {
         Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(image.tables());
         tables.keySet().retainAll(partial.unreadable());
         tables.putAll(partial.image().tables());
-        // A topic counts as deleted if it has no row and its id is below the next id, so both need the same source.
+        // Take the next topic id from the same image as the topics table, because a topic counts as deleted if it has
+        // no row and its id is below the next id.
         int nextTopicId = (partial.unreadable().contains(Catalog.TOPICS) ? image : partial.image()).nextTopicId();
         image = new StateImage(partial.image().applied(), nextTopicId, tables);
         appliedIndex = image.applied().index();
@@ -252,7 +254,10 @@ final class ShardDraft {
         }
     }
 
-    /** Lets a truncated log open, so that a replay continues at the right offset. {@link LogRepair} cuts the zeros out. */
+    /**
+     * Pads truncated active segments with zeros, so that their logs open and a replay continues at the right offset.
+     * {@link LogRepair} removes the padding.
+     */
     private void padActiveSegments() throws IOException {
         for (Map.Entry<PartitionId, LogState> log : image.rows(Logs.LOGS).entrySet()) {
             Topic topic = image.rows(Catalog.TOPICS).get(log.getKey().topicId());

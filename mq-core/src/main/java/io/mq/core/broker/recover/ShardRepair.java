@@ -55,10 +55,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Repairs a shard's logs, and then fits the rest of its state to them. The shard's topics must be final. */
+/**
+ * Repairs a shard's logs, and then makes the rest of its state consistent with them. {@link CatalogRepair} must have
+ * run first.
+ */
 final class ShardRepair {
 
-    /** The stranded commands that mean the same whatever was lost before them. */
+    /** The commands that are safe to apply after a gap in the journal, because they do not depend on lost commands. */
     private static final Set<Class<?>> INDEPENDENT = Set.of(
             PutAccessEntryCommand.class,
             DeleteAccessEntryCommand.class,
@@ -86,13 +89,13 @@ final class ShardRepair {
 
     /**
      * @param objects the tiered segments that the object store has
-     * @return the segments to copy aside, because the state no longer keeps retention from deleting their messages
+     * @return the side log files to copy aside, because retention may delete messages that the state no longer tracks
      */
     List<Path> run(Map<PartitionId, List<TieredSegment>> objects) throws IOException {
         scan(objects);
         takeBatchesFromJournal();
         for (Map.Entry<PartitionId, LogRepair> log : logs.entrySet()) {
-            // Queue state refers to side logs and dead letters, and must never find other messages at those offsets.
+            // Queue state refers to offsets in side logs and dead-letter topics, so those offsets must not be reused.
             boolean isReferredTo =
                     log.getKey().isSide() || topic(log.getKey()).name().endsWith(Names.DEAD_LETTER_SUFFIX);
             results.put(log.getKey(), log.getValue().finish(!isReferredTo));
@@ -275,7 +278,10 @@ final class ShardRepair {
                         && lost.start() < results.get(log).recorded().end());
     }
 
-    /** A queue without a backlog starts again at its oldest unsettled message. */
+    /**
+     * Returns whether a queue group's backlog is still valid. Without its backlog, the group starts again at its oldest
+     * unsettled message.
+     */
     private boolean keepsBacklog(String group, PartitionId log) {
         GroupOffset oldest = shard.image().rows(GroupOffsets.OFFSETS).get(new GroupOffset.Key(group, log));
         if (oldest == null || !results.containsKey(log)) {
@@ -302,7 +308,7 @@ final class ShardRepair {
         if (INDEPENDENT.contains(command.getClass())) {
             ShardDraft.apply(state, command);
         } else if (command instanceof CommitOffsetCommand commit && results.containsKey(commit.partition())) {
-            // Batches from the journal may have lower offsets than before, so a commit must not skip them.
+            // Batches copied from the journal may now have lower offsets. Cap the commit so that it does not skip them.
             LogRepair.Result log = results.get(commit.partition());
             long offset = Math.min(commit.offset(), log.state().end() - log.fromJournal());
             ShardDraft.apply(
