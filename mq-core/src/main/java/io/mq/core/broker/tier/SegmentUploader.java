@@ -35,7 +35,8 @@ import java.util.function.Consumer;
 
 /**
  * Uploads the complete segments of the shards that this node leads, and then records them in the state. Uploads run in
- * parallel, but are recorded in offset order. If a former leader uploads the same segment, only the first record counts.
+ * parallel, but are recorded in offset order. If a former leader uploads the same segment, the upload that is recorded
+ * first wins.
  *
  * <p>Only one thread at a time may call {@link #uploadAll}.
  */
@@ -46,7 +47,9 @@ final class SegmentUploader {
 
     private static final Logger LOG = System.getLogger(SegmentUploader.class.getName());
 
-    /** Ends a run during a long backlog, so that the segments that other logs have completed since get their turn. */
+    /**
+     * The limit per log and run, so that one long backlog does not delay the newly completed segments of other logs.
+     */
     private static final int SEGMENTS_PER_RUN_MAX = 64;
 
     private final Shards shards;
@@ -56,7 +59,7 @@ final class SegmentUploader {
     private final boolean hasMasterKey;
     private final Consumer<IOException> onDamage;
 
-    /** The corrupt segments, which block their logs until retention deletes them or another node uploads them. */
+    /** The corrupt segments. Each blocks its log's uploads until retention deletes it or another node uploads it. */
     private final Map<LogTier, Damage> damaged = Collections.synchronizedMap(new WeakHashMap<>());
 
     private record Damage(Pending segment, CorruptFileException cause) {}
@@ -124,7 +127,7 @@ final class SegmentUploader {
                 }
             }
         } finally {
-            // Otherwise uploads to a hanging store would pile up with each retry.
+            // Wait for the running uploads, which would otherwise pile up with each retry while the store hangs.
             running.forEach(
                     upload -> upload.result.exceptionally(e -> Optional.empty()).join());
         }

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Checks that this node can read its tiered segments. It compares them with the store's listing after startup and once
- * a day, and repeats a failed download until it succeeds, so that the problem outlasts the reader but not its cause.
+ * a day. It also retries the last failed download, so that the failure is reported until its cause is fixed, even if
+ * the reader has gone.
  *
  * <p>Only one thread at a time may call each of the two checks.
  */
@@ -26,7 +27,7 @@ final class TierAudit {
 
     private static final Duration INTERVAL = Duration.ofDays(1);
 
-    /** While objects are missing, an operator is waiting to see whether a repair has worked. */
+    /** The shorter interval while objects are missing or corrupt, so that an operator soon sees if a repair worked. */
     private static final Duration REPAIR_INTERVAL = Duration.ofMinutes(1);
 
     private final StateView state;
@@ -108,7 +109,7 @@ final class TierAudit {
             throw failed.cause;
         }
         if (failed.cause instanceof CorruptObjectException && !hasPassed(REPAIR_INTERVAL, failed.time)) {
-            // Each attempt transfers the whole object.
+            // Retry a corrupt object less often, because each attempt downloads all of it.
             throw failed.cause;
         }
         download(failed.segment, (bytes, position) -> {});

@@ -58,7 +58,8 @@ public final class TierObjects {
                             .filter(segment -> segment.objectName().equals(object.objectName()))
                             .isEmpty();
         }
-        // The log is deleted or in another shard, unless the catalog has never heard of it.
+        // This shard has no such log, so it was deleted or belongs to another shard. However, keep the object if the
+        // catalog has never contained its partition.
         return shard.number() > 0
                 || shard.state().hasDeleted(partition.topicId())
                 || shard.state()

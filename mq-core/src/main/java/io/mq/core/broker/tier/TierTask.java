@@ -15,7 +15,7 @@ final class TierTask implements Runnable {
 
     private static final Logger LOG = System.getLogger(TierTask.class.getName());
 
-    /** The longest pause after a failure, in runs. It is short, because the disk fills in the meantime. */
+    /** The most runs to skip after a failure. The limit is low, because the disk keeps filling in the meantime. */
     private static final int PAUSE_RUNS_MAX = 16;
 
     private final String consequence;
@@ -25,7 +25,7 @@ final class TierTask implements Runnable {
     private int skippedRuns;
     private volatile Optional<String> problem = Optional.empty();
 
-    /** @param consequence begins the description of a failure */
+    /** @param consequence the effect of a failure, used as the prefix of the problem message */
     TierTask(String consequence, BrokerMaintenance.Task task, BooleanSupplier isStopping) {
         this.consequence = consequence;
         this.task = task;

@@ -35,7 +35,7 @@ public final class Tiering implements Closeable {
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofMinutes(1);
 
-    /** What a fast publisher writes while an eviction waits for its checkpoint. */
+    /** Room for the data that a fast publisher writes while an eviction waits for its checkpoint. */
     private static final long EVICTION_MARGIN_BYTES = 512 << 20;
 
     /** The disk space that a checkpoint needs, which the cache must never take. */
@@ -147,14 +147,14 @@ public final class Tiering implements Closeable {
     }
 
     private ScheduledThreadPoolExecutor scheduler(String name) {
-        // A download that outlasts the broker still submits a task.
+        // Discard rejected tasks, because a download that finishes after shutdown still submits one.
         var scheduler =
                 new ScheduledThreadPoolExecutor(1, BrokerThreads.named(name), new ThreadPoolExecutor.DiscardPolicy());
         threads.add(scheduler);
         return scheduler;
     }
 
-    /** Creates a pool whose user limits the number of tasks. */
+    /** Creates a pool with an unbounded queue. The caller must limit the number of tasks. */
     private ExecutorService pool(String name, int size) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 size,
