@@ -9,19 +9,22 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CacheEntry {
 
-    /** A finished segment stays briefly, because a queue reads its records again to deliver them. */
+    /** A fully read segment stays cached briefly, because a queue reads its records again to deliver them. */
     private static final int LINGER_TICKS = 2;
 
     /** After 30 seconds without a read, the reader has probably gone. */
     private static final int ABANDONED_TICKS = 300;
 
-    /** An unfinished segment keeps its place for at least one second. */
+    /**
+     * The minimum turn: one second. A turn is how long a partly read segment may be idle before a waiting reader can
+     * replace it.
+     */
     private static final int TURN_TICKS_MIN = 10;
 
-    /** A turn is longer than the download, so that most of the time goes into reading. */
+    /** The length of a turn as a multiple of the download time, so that more time is spent reading than downloading. */
     private static final int TURN_PER_DOWNLOAD = 2;
 
-    /** A reader that is still active after this many turns gives way, so that it cannot starve the others. */
+    /** After this many turns, even a segment that is still being read may be replaced, so that no reader starves. */
     private static final int TURNS_MAX = 5;
 
     /** Read-ahead starts after an eighth of the segment has been read, which a single lookup does not reach. */
@@ -85,7 +88,7 @@ final class CacheEntry {
         return now - usedAt >= (isFinished ? LINGER_TICKS : ABANDONED_TICKS);
     }
 
-    /** Returns whether the segment has been available long enough to give way to a waiting reader. */
+    /** Returns whether the segment has been idle or cached long enough to be replaced for a waiting reader. */
     boolean hasHadItsTurn(long now) {
         long turn = Math.max(TURN_TICKS_MIN, TURN_PER_DOWNLOAD * (loadedAt - startedAt));
         return now - usedAt >= turn || now - loadedAt >= TURNS_MAX * turn;

@@ -27,8 +27,8 @@ final class ColdReads {
     private final LogTier tier;
 
     /**
-     * The latest lookups by time. A seek in many partitions is repeated after each download, and could never finish if
-     * it needed all their segments in the cache at once.
+     * The results of the latest lookups by time. A seek across many partitions is retried after each download. Without
+     * these results it would need all their segments in the cache at once, and might never finish.
      */
     private volatile List<Lookup> lookups = List.of();
 

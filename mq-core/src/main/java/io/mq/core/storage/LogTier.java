@@ -39,7 +39,7 @@ public final class LogTier {
     /** The offset before which local copies are no longer wanted. */
     private volatile long evictBefore;
 
-    /** The evictions that the newest checkpoint allows once it is saved, or null if there never were any. */
+    /** The evictions to carry out once the newest checkpoint is saved, or null if none has been planned yet. */
     private volatile Eviction planned;
 
     private record Eviction(LogState checkpoint, long before) {}
@@ -64,7 +64,7 @@ public final class LogTier {
                 : Optional.of(floor.getValue());
     }
 
-    /** Records offsets that a recovery has given up. Call this while opening the log. */
+    /** Records a range of offsets that a recovery or restore has declared lost. Call this while opening the log. */
     public void addGap(long start, long end) {
         gaps.put(start, end);
     }
@@ -109,7 +109,7 @@ public final class LogTier {
         addBytes(segment, segment.bytes());
     }
 
-    /** Removes and returns the segments that end before the log start offset. */
+    /** Removes and returns the segments that end at or before the log start offset. */
     public List<TieredSegment> removeExpired() {
         List<TieredSegment> expired = segments().stream()
                 .takeWhile(segment -> segment.endOffset() <= log.start())
@@ -146,7 +146,7 @@ public final class LogTier {
         return pending;
     }
 
-    /** Returns whether a local segment is unencrypted. Returns false if it is unreadable, which its upload reports. */
+    /** Returns whether a local segment is unencrypted. Returns false on a read error, which the upload will report. */
     public boolean isPlain(Pending pending) {
         try {
             return !log.segmentFor(pending.baseOffset).isEncrypted();

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /**
- * A file that holds disk space for the time when another program has filled the disk. Without free space the node
- * could not free any, because it deletes files only after a checkpoint.
+ * A file that reserves disk space in case another program fills the disk. The node deletes files only after a
+ * checkpoint, and writing a checkpoint itself needs free space.
  *
  * <p>One half is released when the disk is nearly full. The other program may take that space too, so the second half
  * is kept until a topic is deleted. The content is never read, and therefore never fsynced.

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
  * A bounded disk cache of tiered segments, shared by all logs of a node. Downloads start in the order of the requests.
  *
  * <p>A full cache first replaces segments that have been read to their end. If all segments are still being read, only
- * the newest one gives way, after it has had its turn. With more readers than places, LRU would replace every segment
- * before its next read. This way most readers finish their segment, and the others share one place in the meantime.
+ * the newest one is replaced, after a {@linkplain CacheEntry#hasHadItsTurn minimum time}. Most readers can thus finish
+ * their segment, while the others share one cache slot. With more readers than slots, LRU would replace every segment
+ * before its next read.
  *
  * <h2>Durability</h2>
  * None. Nothing is fsynced, and the owner deletes the directory at startup.
@@ -36,7 +37,8 @@ import java.util.stream.Stream;
  * Any thread may read, and never waits for the store. No I/O happens under the lock.
  *
  * <h2>Failure</h2>
- * Every failure, also of a cached file, reaches the reader as a retryable {@code STORE_UNAVAILABLE}, never as damage.
+ * Every failure, including a corrupt cached file, reaches the reader as a retryable {@code STORE_UNAVAILABLE} error and
+ * never as data corruption.
  */
 public final class SegmentCache implements Closeable {
 
@@ -48,10 +50,10 @@ public final class SegmentCache implements Closeable {
 
     private static final Logger LOG = System.getLogger(SegmentCache.class.getName());
 
-    /** Bounds the heap and the search for a segment to replace, if segments are small. */
+    /** Limits heap use and the time to find a segment to replace when segments are small. */
     private static final int ENTRIES_MAX = 1024;
 
-    /** Bounds the heap of waiting requests to a few megabytes. */
+    /** Limits the heap used by waiting requests to a few megabytes. */
     private static final int WAITING_MAX = 10_000;
 
     /** Enough for 32 segments that are read at the same time, with their indexes. */
@@ -81,7 +83,8 @@ public final class SegmentCache implements Closeable {
     }
 
     /**
-     * The cache's limits. A single segment may exceed the first two, so that consumers can always make progress.
+     * The cache's limits. A segment that is alone in the cache is exempt from {@code bytesMax} and
+     * {@code freeBytesMin}, so that consumers can make progress.
      *
      * @param freeBytesMin the free disk space that the cache leaves to publishers
      * @param reserveBytes the free disk space that not even a single segment may use
@@ -181,7 +184,7 @@ public final class SegmentCache implements Closeable {
         entry.users--;
     }
 
-    /** Downloads a segment if that takes nothing away from other readers. */
+    /** Requests a segment in advance, unless that would delay other readers or replace segments that they need. */
     synchronized void readAhead(TieredSegment tiered) {
         boolean isKnown = entries.containsKey(tiered) || waiting.containsKey(tiered);
         if (!isKnown && !isClosed && now >= readAheadResumesAt && waiting.size() < DOWNLOADS_MAX) {
@@ -341,7 +344,7 @@ public final class SegmentCache implements Closeable {
         entry.segment().buildIndexes();
     }
 
-    /** A download can outlast the broker, and must then leave the data directory alone. */
+    /** Throws after {@link #close}, so that a download that is still running stops writing to the data directory. */
     private void requireOpen() throws IOException {
         if (isClosed) {
             throw new IOException("the node is shutting down");

@@ -77,8 +77,8 @@ final class SegmentList {
     }
 
     /**
-     * Removes and returns the segments that end before an offset. Keeps the checkpoint's active
-     * segment, which recovery needs.
+     * Removes and returns the segments that end at or before an offset. Keeps the checkpoint's active segment, which
+     * recovery needs.
      */
     synchronized List<LogSegment> takeObsolete(LogState checkpoint, long before) {
         LogSegment[] all = segments;

@@ -113,7 +113,7 @@ public final class SegmentLog {
      * Truncates all data that neither the checkpoint nor the journal covers. Call this after the journal replay.
      *
      * @return the number of bytes removed
-     * @throws CorruptFileException if the segment that contains the log start offset is missing
+     * @throws CorruptFileException if the segment that contains the first retained, untiered offset is missing
      */
     public long completeRecovery() throws IOException {
         long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), tier.end());
