@@ -30,7 +30,7 @@ public record TopicSettings(
         Optional<Boolean> keepUnsettled,
         Optional<Duration> localRetention) {
 
-    /** The local retention that stands for the removal of the setting. */
+    /** The special local retention value that removes the setting. */
     private static final Duration ALWAYS_LOCAL = ChronoUnit.FOREVER.getDuration();
 
     /** Settings in which nothing is set. */
@@ -79,8 +79,9 @@ public record TopicSettings(
     }
 
     /**
-     * Returns a copy that enables tiered storage. Full segments are uploaded to the broker's object store, and the nodes
-     * keep their own copies for this time. Zero deletes a copy as soon as it is uploaded.
+     * Returns a copy that enables tiered storage. Full segments are uploaded to the broker's object store, and each
+     * node keeps its local copy until the segment's newest message is this old, or the disk runs low. With zero, a copy
+     * is deleted soon after its upload.
      */
     public TopicSettings withLocalRetention(Duration time) {
         return new TopicSettings(
@@ -88,8 +89,8 @@ public record TopicSettings(
     }
 
     /**
-     * Returns a copy with an unlimited local retention, which makes {@link Admin#alterTopic} remove the setting. Segments
-     * that are already uploaded stay in the object store.
+     * Returns a copy with an unlimited local retention, which makes {@link Admin#alterTopic} remove the setting.
+     * Segments that are already uploaded stay in the object store.
      */
     public TopicSettings withLocalRetentionRemoved() {
         return withLocalRetention(ALWAYS_LOCAL);
