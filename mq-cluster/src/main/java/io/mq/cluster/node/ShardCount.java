@@ -14,7 +14,9 @@ import java.util.OptionalInt;
 /** Determines how many shards a node opens if it belongs to no cluster yet. */
 final class ShardCount {
 
-    /** Enough for JGroups to merge the views if discovery missed a running node. A node that is alone waits this long. */
+    /**
+     * Enough for JGroups to merge the views if discovery missed a running node. A node that is alone waits this long.
+     */
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -22,7 +24,7 @@ final class ShardCount {
     private ShardCount() {}
 
     /**
-     * Returns the count that follows from the stored data and the setting, or empty if the node has neither.
+     * Returns the shard count according to the stored data and the setting, or empty if the node has neither.
      *
      * @throws StartupException if the setting differs from the number of shards that were restored or recovered
      */
@@ -30,7 +32,7 @@ final class ShardCount {
         // A single node that was killed before its first checkpoint has data only in its journal.
         int stored = directory.disk().list(directory.shard(0).journal()).isEmpty() ? 0 : 1;
         for (ShardDirectory shard : DataDirectory.shards(directory.disk(), directory.root())) {
-            // A node that waited for a cluster in vain leaves empty shards, which do not count.
+            // Ignore empty shards, which remain if the node started earlier but never joined a cluster.
             if (shard.lastCheckpoint().read() > 0) {
                 stored = shard.shard() + 1;
             }
@@ -45,7 +47,7 @@ final class ShardCount {
         return configured.isPresent() || stored == 0 ? configured : OptionalInt.of(stored);
     }
 
-    /** Waits briefly for the other nodes, and returns their count. */
+    /** Waits briefly for the other nodes, and returns the shard count that they announce. */
     static int learn(Peers peers, ClusterConfig config) throws InterruptedIOException {
         long polls = DISCOVERY_TIMEOUT.dividedBy(POLL_INTERVAL);
         try {
@@ -67,8 +69,8 @@ final class ShardCount {
     }
 
     /**
-     * Returns the count of a cluster member, or else of a node with data, which will form the cluster. Among new nodes
-     * the highest count wins, because a node without the setting announces 1.
+     * Returns the shard count of a cluster member, or else of a node with data, which will form the cluster. Among new
+     * nodes the highest count wins, because a node without the setting announces 1.
      */
     static int of(List<NodeInfo> present) {
         return present.stream()
