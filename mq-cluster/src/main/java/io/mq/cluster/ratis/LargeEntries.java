@@ -72,7 +72,7 @@ final class LargeEntries implements LargeContents {
 
     private record Proposed(Path file, WeakReference<ByteString> content) {}
 
-    /** Creates an instance that is fit only for reading. To write, use {@link #open}. */
+    /** Creates an instance for reading only. To write, use {@link #open}. */
     LargeEntries(Disk disk, Path directory) {
         this.disk = disk;
         this.directory = directory;

@@ -84,7 +84,8 @@ public final class RaftLogSalvage {
             damaged(segment.first() - 1, "the Raft log lacks entries before %d".formatted(segment.first()));
         }
         nextIndex = segment.first();
-        // Only length fields lead past damage. A search could mistake the bytes of a message for an entry.
+        // Skip a damaged entry only by its length field. Searching for the next entry could mistake the bytes of a
+        // message for one.
         for (long at = frames.first(); at <= frames.lastNonZeroPosition(); at = frames.endOf((int) at)) {
             int position = (int) at;
             if (frames.isValidAt(position)) {
