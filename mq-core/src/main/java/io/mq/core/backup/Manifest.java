@@ -30,7 +30,7 @@ public record Manifest(SnapshotSummary summary, List<ShardFiles> shards) {
      */
     public record Segment(String path, long endOffset, List<StoredObject> parts) {
 
-        /** Marks a file that was already corrupt on the node. It is saved as it is, for its intact batches. */
+        /** Marks a file that was already corrupt on the node. It is saved unchanged to preserve its intact batches. */
         public static final long DAMAGED = -1;
 
         public boolean isDamaged() {

@@ -32,7 +32,7 @@ public final class SnapshotPruner {
     private SnapshotPruner() {}
 
     /**
-     * Returns the deleted snapshots.
+     * Prunes the store, and returns the ids of the deleted snapshots.
      *
      * @param keep how many of the newest snapshots to keep; at least 1
      * @param deadTiered the names of tiered segments that the cluster had stopped using before the epoch began
@@ -77,7 +77,9 @@ public final class SnapshotPruner {
         return expired;
     }
 
-    /** Returns the snapshot's unusable tiered segments. Throws on any other damage, which a new snapshot would repair. */
+    /**
+     * Returns the snapshot's unusable tiered segments. Throws on any other damage, which a new snapshot would repair.
+     */
     private static Set<StoredObject> lostTiered(
             ObjectStore store, Manifest newest, Map<String, Long> sizes, Set<StoredObject> damaged) {
         Set<StoredObject> lost =
