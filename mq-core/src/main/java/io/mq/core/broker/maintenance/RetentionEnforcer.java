@@ -69,8 +69,8 @@ final class RetentionEnforcer {
     }
 
     /**
-     * Ends a {@link RetentionHold} that protects nothing, and logs one that does. The restore cannot decide this, because
-     * it knows neither when the node will start nor its default retention.
+     * Ends the {@link RetentionHold} if retention would delete no messages, and otherwise logs a warning once. The
+     * restore command cannot decide this, because it knows neither when the node will start nor its default retention.
      */
     void reviewHold() {
         List<Shard> held = new RetentionHold(shards).heldShards();

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The operator's view of the hold that keeps retention from deleting restored or recovered messages.
+ * Reports and ends the retention hold, which keeps retention from deleting restored or recovered messages.
  *
  * <p>Thread-safe and non-blocking.
  */
