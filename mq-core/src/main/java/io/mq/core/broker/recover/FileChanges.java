@@ -140,8 +140,8 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
     }
 
     /**
-     * Fsyncs all segments, because a killed node or {@code cp} leaves data in the page cache. Deletes the indexes, which
-     * were not verified and which the node rebuilds.
+     * Fsyncs all segments, because a killed node or {@code cp} leaves data in the page cache. Deletes the indexes,
+     * which were not verified and which the node rebuilds.
      */
     private static void flush(Disk disk, Path path) throws IOException {
         if (isIndex(path)) {

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The planned content of a file: a prefix of the original, overlaid with changed pages. Anything else reads as zeros. */
+/**
+ * The planned content of a file: a prefix of the original, overlaid with changed pages. Anything else reads as zeros.
+ */
 final class FileEdit {
 
     static final int PAGE_BYTES = 4096;
