@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the heap used by metadata: topics, groups, offsets, producers, access entries and tiered segments. The separate limits on the
- * number of topics, groups and so on are not enough, because these numbers multiply. For example, 1,000 groups that
- * read 1,000 partitions have a million offsets.
+ * Limits the heap used by metadata: topics, groups, offsets, producers, access entries and tiered segments. The
+ * separate limits on the number of topics, groups and so on are not enough, because these numbers multiply. For
+ * example, 1,000 groups that read 1,000 partitions have a million offsets.
  *
  * <p>The memory limit is checked only before a new command is journaled, so a node can always load the metadata that it
  * has already stored. Sizes are estimates based on heap measurements. Thread-safe.
