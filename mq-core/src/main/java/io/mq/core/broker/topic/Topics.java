@@ -82,7 +82,7 @@ public final class Topics {
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Created> create(String name, int partitions, TopicConfig requested) {
-        // Treat the request as a change of the defaults, so that a setting that it removes is stored as unset.
+        // Apply the request as a change to the defaults, so that a value meaning "remove" is stored as unset.
         TopicConfig config = TopicConfig.DEFAULTS.with(requested);
         Names.requireValid("name", name, limits.nameCharsMax());
         int wanted = partitions == 0 ? 1 : partitions;
