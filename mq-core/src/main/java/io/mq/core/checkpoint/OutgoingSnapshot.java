@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A checkpoint that another node or a backup reads file by file. It consists of the state image and the segments that the
- * checkpoint fsynced. None of these files are deleted while the snapshot is open.
+ * A checkpoint that another node or a backup reads file by file. It consists of the state image and the segments that
+ * the checkpoint fsynced. None of these files are deleted while the snapshot is open.
  *
  * <p>Thread-safe. Calling threads must not be interrupted.
  */

@@ -2,5 +2,8 @@ package io.mq.core.checkpoint;
 
 import io.mq.core.state.StateImage;
 
-/** A checkpoint that is open for a backup. Until {@code files} is closed, it retains segments, but not the journal. */
+/**
+ * A checkpoint that is open for a backup. Its segments are retained until {@code files} is closed, but journal files
+ * may still be deleted.
+ */
 public record PinnedCheckpoint(StateImage state, OutgoingSnapshot files) {}
