@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets readers wait for tiered segments. A cache miss ends the read task, which releases its thread and its memory, and
- * a new task repeats the read after the download. Requests use {@link #retry}, and fail if the store does. Streams use
- * {@link #untilNextAttempt}, and outlast an outage, because their other partitions may still be readable.
+ * a new task repeats the read after the download. Requests use {@link #retry}, and fail if the store fails. Streams use
+ * {@link #untilNextAttempt}, and stay open during an outage, because their other partitions may still be readable.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -136,7 +136,7 @@ public final class DownloadWaits {
      * never fails. Its callbacks must not block.
      */
     public static CompletableFuture<Void> untilNextAttempt(SegmentNotCachedException miss) {
-        // The timeout keeps a hanging download from retaining the streams that have ended meanwhile.
+        // Without the timeout, a hanging download would keep closed streams from being garbage collected.
         return miss.ready()
                 .copy()
                 .completeOnTimeout(null, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)

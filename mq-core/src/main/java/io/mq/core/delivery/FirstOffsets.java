@@ -27,7 +27,7 @@ public final class FirstOffsets {
     /** The log end of each partition when this object was created. */
     private final Map<PartitionId, Long> ends = new HashMap<>();
 
-    /** The offsets of {@link #start} so far, so that {@link #find} can continue after a cache miss. */
+    /** The offsets already resolved for {@link #start}, so that {@link #find} can continue after a cache miss. */
     private final Map<PartitionId, Long> resolved = new HashMap<>();
 
     /** @param start the start position to use if the group has no offset in any partition of the topic */
