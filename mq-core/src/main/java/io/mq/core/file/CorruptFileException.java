@@ -9,7 +9,7 @@ import java.nio.file.Path;
  */
 public final class CorruptFileException extends IOException {
 
-    /** What to do about damage that stops a start. */
+    /** The advice to the operator when corruption prevents a node from starting. */
     public static final String ADVICE =
             "in a cluster with a healthy majority, start this node with an empty data directory; otherwise stop it and run 'mq recover --data-dir DIR --dry-run' to see what can be saved";
 
@@ -42,7 +42,7 @@ public final class CorruptFileException extends IOException {
         this.isKnownGap = true;
     }
 
-    /** Creates the exception for a read of an offset that {@code mq recover} has given up. */
+    /** Creates the exception for a read of an offset that a recovery or restore has declared lost. */
     public static CorruptFileException ofKnownGap(Path log, long offset, long gapEnd) {
         return new CorruptFileException(
                 "%s: offset %d was lost before a recovery; continue at offset %d, for example with 'mq group seek'"
