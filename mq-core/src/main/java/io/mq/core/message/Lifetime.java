@@ -18,7 +18,7 @@ public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled, 
     /** The serialized size: 8 bytes for the TTL in milliseconds, then 1 byte for the flag. An unset value is -1. */
     public static final int BYTES = 9;
 
-    /** The serialized size if the local retention is set. It follows the flag, in milliseconds. */
+    /** The serialized size with a local retention, which is stored in milliseconds after the flag. */
     public static final int TIERED_BYTES = BYTES + 8;
 
     public Lifetime {
