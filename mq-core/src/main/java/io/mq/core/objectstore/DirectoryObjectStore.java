@@ -29,13 +29,13 @@ final class DirectoryObjectStore implements ObjectStore {
 
     static final String UPLOADS = ".uploads";
 
-    /** An upload that has written nothing for this long was killed. The margin allows for clock skew between nodes. */
+    /** An upload that is idle this long counts as abandoned. The margin allows for clock skew between nodes. */
     static final Duration UPLOAD_IDLE_MAX = Duration.ofHours(1);
 
     /** Large enough to make system calls negligible, and small enough for the CPU cache. */
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** Each failed attempt needs another concurrent deletion in the same directory, so this limit is generous. */
+    /** A retry is needed only after a concurrent deletion in the same directory, so this limit is generous. */
     private static final int PUBLISH_ATTEMPTS_MAX = 100;
 
     private interface Call<T> {
@@ -80,7 +80,7 @@ final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
-    /** Deletes the files of killed uploads, and returns the path for a new upload. */
+    /** Deletes the files of abandoned uploads, and returns the path for a new upload. */
     private Path prepareUpload() throws IOException {
         root.require();
         Path uploads = root.path().resolve(UPLOADS);

@@ -14,8 +14,8 @@ import java.io.InputStream;
  * Thread-safe. Every call may block for a long time, so use a dedicated thread. Opening a store does no I/O.
  *
  * <h2>Failure</h2>
- * Every failure of the store, also while a returned stream is read, is an {@link ObjectStoreException}. Exceptions from
- * the caller's {@link Content} or {@link Visitor} pass through unchanged.
+ * Every failure of the store, including one while reading a returned stream, is an {@link ObjectStoreException}.
+ * Exceptions from the caller's {@link Content} or {@link Visitor} pass through unchanged.
  */
 public interface ObjectStore extends Closeable {
 
@@ -31,7 +31,7 @@ public interface ObjectStore extends Closeable {
         void visit(String key, long bytes) throws IOException;
     }
 
-    /** Returns the store's location for messages. It contains no credentials. */
+    /** Returns the store's location for use in log and error messages. It contains no credentials. */
     String url();
 
     /** Stores an object of exactly {@code bytes} bytes, replacing any object with the same key. */

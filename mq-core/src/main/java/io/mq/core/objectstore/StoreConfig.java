@@ -85,8 +85,8 @@ public final class StoreConfig {
     }
 
     /**
-     * @param mayCreate whether nothing has been stored yet. Only then is a missing directory created on first use;
-     *     otherwise it is unreachable
+     * @param mayCreate whether nothing has been stored yet. If so, a missing directory is created on first use;
+     *     otherwise the store is reported as unreachable
      */
     public Optional<ObjectStore> open(Disk disk, BooleanSupplier mayCreate) {
         return opener.map(store -> store.apply(disk, mayCreate));
