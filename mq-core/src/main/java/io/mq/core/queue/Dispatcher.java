@@ -355,8 +355,9 @@ final class Dispatcher {
     }
 
     /**
-     * Finding the message can scan the backlog, so this skips partitions that are not tiered. A redriven message in a
-     * tiered dead-letter topic is then first noticed by {@link #deliver}.
+     * Throws {@link SegmentNotCachedException} if the first ready message must be downloaded. Finding that message can
+     * scan the backlog, so a partition without tiered segments is checked only after a cache miss. For a redriven
+     * message stored in a tiered dead-letter topic, the first miss therefore occurs in {@link #deliver}.
      */
     private void requireFirstReadyDownloaded(Offer offer) {
         boolean isTiered = context.state()
