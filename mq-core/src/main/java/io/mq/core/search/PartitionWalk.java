@@ -84,7 +84,8 @@ final class PartitionWalk {
         Optional<TieredSegment> unknown = evictedSegment().filter(segment -> !segment.equals(confirmed));
         isRankedBySegment = unknown.isPresent();
         if (isRankedBySegment) {
-            // Use the best rank in the segment, so that it is downloaded no later than its first message is due.
+            // Rank by the segment's first time in search order, so that it is downloaded before any of its messages is
+            // needed.
             rank = isBackward ? -unknown.get().maxTimeMillis() : unknown.get().firstTimeMillis();
             return true;
         }
