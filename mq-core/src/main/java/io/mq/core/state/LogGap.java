@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Offsets in the middle of a partition that a recovery or restore has given up. Every replica lacks them, so tiered storage
- * may pass them. Any other missing offsets are damage, of which another replica may have an intact copy.
+ * A range of offsets within a partition that a recovery or restore has declared lost. No replica has them, so tiered
+ * storage may skip them. Any other missing offsets count as corruption, and another replica may still have them.
  *
- * <p>A gap is the row {@code gap/<topic id>/<partition>/<start>} of {@link FeatureLevel#NUMBERS}, with the exclusive end
- * as its value. No command changes these rows.
+ * <p>A gap is the row {@code gap/<topic id>/<partition>/<start>} of {@link FeatureLevel#NUMBERS}, with the exclusive
+ * end as its value. No command changes these rows.
  */
 public record LogGap(PartitionId partition, long start, long end) {
 

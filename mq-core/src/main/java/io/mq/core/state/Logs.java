@@ -47,7 +47,10 @@ public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = new LogRows();
 
-    /** The tiered segments, by {@link TieredSegment#place}. Those of one log are contiguous from its start offset, except for its {@link LogGap}s. */
+    /**
+     * The tiered segments, by {@link TieredSegment#place}. Those of one log are contiguous from its start offset,
+     * except for its {@link LogGap}s.
+     */
     public static final StateTable<Place, TieredSegment> TIERED = new TieredSegmentRows();
 
     /** The leader epoch written into every batch. It is always 0, even in a cluster. */
