@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Connects the offline commands to Derby. The launcher loads this class through a separate class loader, so it exchanges
- * only JDK types with it.
+ * Connects the offline commands to Derby. The launcher loads this class through a separate class loader, so its public
+ * method uses only JDK types.
  */
 public final class OfflineCommands {
 
