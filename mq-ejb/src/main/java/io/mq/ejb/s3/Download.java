@@ -14,7 +14,7 @@ final class Download extends BulkInput {
     /** The SDK does not retry once the body has begun, so one reset connection would otherwise end a whole restore. */
     private static final int RESUMES_MAX = 2;
 
-    /** Requests the object, or the part that an HTTP range names if it is not null. */
+    /** Requests the given HTTP range of the object, or the whole object if the range is null. */
     interface Request {
         ResponseInputStream<GetObjectResponse> send(String range) throws ObjectStoreException;
     }

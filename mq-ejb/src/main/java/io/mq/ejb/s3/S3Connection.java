@@ -44,7 +44,10 @@ final class S3Connection implements Closeable {
     /** More than the threads that use the store, so that no request waits for a connection. */
     private static final int CONNECTIONS_MAX = 64;
 
-    /** Their debug output contains keys and message content. Loggers keep a level only while they are referenced. */
+    /**
+     * The library loggers whose debug output contains keys and message content. This field holds strong references,
+     * because a logger loses its level when it is garbage collected.
+     */
     private static final List<Logger> LIBRARY_LOGS =
             List.of(Logger.getLogger("software.amazon.awssdk"), Logger.getLogger("org.apache.hc.client5"));
 

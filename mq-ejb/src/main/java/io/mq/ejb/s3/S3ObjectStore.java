@@ -24,7 +24,9 @@ final class S3ObjectStore implements ObjectStore {
     private final S3Config config;
     private final S3Connection connection;
 
-    /** Whether the server has demanded a digest, as AWS does with Object Lock. It costs a second pass over each upload. */
+    /**
+     * Whether the server has demanded a digest, as AWS does with Object Lock. It costs a second pass over each upload.
+     */
     private volatile boolean needsMd5;
 
     S3ObjectStore(S3Config config) {

@@ -16,7 +16,8 @@ import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
  * Aborts a request that the server has stopped reading. Socket timeouts cover only reads. The SDK's own timeouts limit
- * the total time, which a rate-limited upload may exceed, and interrupt the thread, which closes the file that it reads.
+ * the total time, which a rate-limited upload may exceed. They also interrupt the thread, which closes the file being
+ * uploaded.
  */
 final class WriteTimeoutClient implements SdkHttpClient {
 
