@@ -31,7 +31,7 @@ final class CoreClasses implements Closeable {
     /** Matches the jars in the EAR that contain the checkpoint store and Derby. */
     private static final Pattern STORE_JARS = Pattern.compile("mq-ejb\\.jar|lib/derby\\w*\\.jar");
 
-    /** Also matches the other libraries, except the core itself and those that only the APIs use. */
+    /** Matches the EJB module and all libraries, except the core jars and those that only the APIs use. */
     private static final Pattern OFFLINE_JARS = Pattern.compile(
             "mq-ejb\\.jar|lib/(?!mq-core|mq-batch|mq-proto|grpc|netty|proto-|protobuf|guava|prometheus).+\\.jar");
 

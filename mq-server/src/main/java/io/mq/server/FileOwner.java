@@ -44,8 +44,8 @@ record FileOwner(Optional<UserPrincipal> user) {
     }
 
     /**
-     * Changes the owner of a directory tree, except for {@code lost+found}. A directory changes after its entries, so
-     * that the new owner cannot replace them in the meantime.
+     * Changes the owner of a directory tree, except for {@code lost+found}. Entries are processed before their
+     * directory, so that the new owner cannot replace them in the meantime.
      */
     void chownTree(Path directory) {
         if (user.isEmpty()) {
