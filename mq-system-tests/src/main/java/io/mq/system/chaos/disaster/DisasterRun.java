@@ -51,7 +51,7 @@ public final class DisasterRun {
     /** Longer than both an election and the timeout of a cut across shards. */
     private static final long PAUSE_MILLIS = 3000;
 
-    // The latest time for a fault, which is about as long as the operation takes.
+    // The maximum delay before a fault is injected, which is about the duration of each operation.
     private static final int UPLOAD_MILLIS = 600;
     private static final int PRUNE_MILLIS = 30;
     private static final int RESTORE_MILLIS = 2000;
@@ -104,7 +104,7 @@ public final class DisasterRun {
                 seed, counts, findings.stream().limit(FINDINGS_MAX).toList());
     }
 
-    /** Small segments and a low upload rate give a light load many objects, and uploads that a fault can hit. */
+    /** Uses small segments so that a light load creates many objects, and slow uploads so that faults can hit them. */
     private ServerOptions serverOptions(Path directory) throws IOException {
         ServerOptions server = ServerOptions.in(directory)
                 .with("mq.storage.segment-bytes", "64KiB")
