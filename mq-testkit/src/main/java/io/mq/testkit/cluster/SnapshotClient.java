@@ -25,7 +25,7 @@ public record SnapshotClient(Node node) {
         }
     }
 
-    /** A job found a missing or damaged object. This is no {@link IOException}, so that {@link Retry} cannot hide it. */
+    /** A job found a missing or damaged object. Not an {@link IOException}, so that {@link Retry} cannot hide it. */
     public static final class DamageException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
