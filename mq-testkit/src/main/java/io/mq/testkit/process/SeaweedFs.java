@@ -43,7 +43,9 @@ public final class SeaweedFs implements AutoCloseable {
         this.ports = ports;
     }
 
-    /** Starts a server that keeps its data and {@code weed.log} in the directory, and waits until it accepts uploads. */
+    /**
+     * Starts a server that keeps its data and {@code weed.log} in the directory, and waits until it accepts uploads.
+     */
     public static SeaweedFs start(Path directory) throws IOException, InterruptedException {
         Files.writeString(Files.createDirectories(directory).resolve("users.json"), USERS);
         Map<String, Integer> ports = Map.of(

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * An object store on this machine.
  *
- * @param settings make a node use the store
+ * @param settings the settings that make a node use the store
  */
 public record TestStore(Map<String, String> settings, Optional<SeaweedFs> server) implements Closeable {
 
