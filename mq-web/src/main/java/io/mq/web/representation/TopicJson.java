@@ -77,7 +77,7 @@ public final class TopicJson {
                     .map(text -> text.equals(FOREVER) ? Duration.ZERO : Field.duration(name, text));
         }
 
-        /** Unlike in the other settings, zero is not "forever" here. */
+        /** Parses a local retention. Unlike in the other settings, zero does not mean "forever". */
         private static Duration localSpan(String text) {
             if (text.equals("0")) {
                 return Duration.ZERO;
