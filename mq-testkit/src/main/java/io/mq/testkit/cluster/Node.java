@@ -132,9 +132,7 @@ public final class Node {
 
     /** Sends a request to a path below {@code /api/v1/}, and returns the body. Fails unless the status is 2xx. */
     public String rest(String method, String path, String json) throws IOException, InterruptedException {
-        HttpRequest request = login.request(URI.create(httpUrl() + "/api/v1/" + path))
-                // Payara can deadlock a connection that is upgraded to HTTP/2, and the client would keep using it.
-                .version(HttpClient.Version.HTTP_1_1)
+        HttpRequest request = request("/api/v1/" + path)
                 .timeout(REST_TIMEOUT)
                 .header("Content-Type", "application/json")
                 .header("Accept", "application/json")
@@ -237,9 +235,7 @@ public final class Node {
     }
 
     private HttpResponse<String> askReadiness() throws IOException, InterruptedException {
-        HttpRequest request = login.request(URI.create(httpUrl() + "/health/ready"))
-                // Payara can deadlock a connection that is upgraded to HTTP/2, and the client would keep using it.
-                .version(HttpClient.Version.HTTP_1_1)
+        HttpRequest request = request("/health/ready")
                 .timeout(RESPONSE_TIMEOUT)
                 .build();
         return http.send(request, BodyHandlers.ofString());
@@ -283,5 +279,10 @@ public final class Node {
     /** Returns the resident set size in MiB. */
     long residentMegabytes() {
         return isAlive() ? server.residentMegabytes() : 0;
+    }
+
+    private HttpRequest.Builder request(String path) {
+        // Payara can deadlock a connection that is upgraded to HTTP/2, and the client would keep using it.
+        return login.request(URI.create(httpUrl() + path)).version(HttpClient.Version.HTTP_1_1);
     }
 }
