@@ -235,9 +235,7 @@ public final class Node {
     }
 
     private HttpResponse<String> askReadiness() throws IOException, InterruptedException {
-        HttpRequest request = request("/health/ready")
-                .timeout(RESPONSE_TIMEOUT)
-                .build();
+        HttpRequest request = request("/health/ready").timeout(RESPONSE_TIMEOUT).build();
         return http.send(request, BodyHandlers.ofString());
     }
 

@@ -1,6 +1,5 @@
 package io.mq.client.internal.support;
 
-import java.util.Locale;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -13,6 +12,7 @@ import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.proto.Failed;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

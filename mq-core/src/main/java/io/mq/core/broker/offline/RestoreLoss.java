@@ -68,7 +68,10 @@ final class RestoreLoss {
         @Override
         public String toString() {
             return "Lost: %s, offsets %d to %s"
-                    .formatted(log.replaceFirst("-[0-9]+/", "/"), start, end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
+                    .formatted(
+                            log.replaceFirst("-[0-9]+/", "/"),
+                            start,
+                            end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
         }
     }
 
