@@ -105,6 +105,7 @@ class LauncherIT {
     private void prepareTestRun() throws IOException {
         shell.define("id", "echo 0");
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
+        shell.define("micromamba", "echo \"$@\" >>\"$HOME/conda\"");
         shell.define("mvn", """
                 [ "$1" != -v ] || { echo Apache Maven 3.9.0; exit; }
                 echo "$@" >>"$HOME/maven"
@@ -135,6 +136,7 @@ class LauncherIT {
         assertThat(home.resolve("apt"))
                 .content()
                 .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm -qq");
+        assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
     }
 
     @Test
