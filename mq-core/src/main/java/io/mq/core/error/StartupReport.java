@@ -13,6 +13,11 @@ public final class StartupReport {
 
     private StartupReport() {}
 
+    /** Returns true if {@code mq server} started this JVM, and false if mq was deployed to another server. */
+    public static boolean hasLauncher() {
+        return System.getProperty("io.mq.launcher") != null;
+    }
+
     /** Reports a startup failure. Only the first one is kept, because later failures are its consequences. */
     public static void failed(StartupException e) {
         System.getProperties().putIfAbsent(PREFIX + "failure", e.failure().exitStatus() + " " + e.getMessage());
