@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -45,7 +46,7 @@ import java.util.random.RandomGenerator;
  *
  * <p><b>Threads.</b> Thread-safe. One event loop thread handles all network I/O and timers. Callbacks and listeners run
  * on other threads, which are created on demand. A callback or listener may block. Blocking delays only the producer,
- * consumer or worker that it belongs to. All of the client's threads are daemon threads.
+ * consumer or worker that it belongs to. By default, all of the client's threads are daemon threads.
  */
 public final class MqClient implements AutoCloseable {
 
@@ -85,12 +86,12 @@ public final class MqClient implements AutoCloseable {
         Optional<TlsFiles> tls = builder.tlsFiles();
         ChannelCredentials security = tls.map(TlsFiles::credentials).orElse(builder.channelCredentials);
         loop = ClientLoop.start();
-        Callbacks callbacks = new Callbacks(builder.callbackExecutor);
-        Executor reloads = callbacks.serial();
+        Callbacks callbacks = new Callbacks(builder.callbackExecutor, builder.executor, builder.threadFactory);
+        Executor reloads = callbacks.pooled(1);
         tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::reload)));
         AddressOrder order = new AddressOrder();
         channel = channel(builder.target, security, builder, loop, order);
-        CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.effectiveCallCredentials());
+        CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.effectiveCallCredentials(callbacks));
         RandomGenerator random = RandomGenerator.of("SecureRandom");
         channels = new Channels(address -> channel(target(List.of(address)), security, builder, loop, order));
         Routes routes = new Routes(channel, channels, loop);
@@ -261,6 +262,8 @@ public final class MqClient implements AutoCloseable {
         private Duration keepAliveTime = Duration.ofSeconds(30);
         private Duration keepAliveTimeout = Duration.ofSeconds(10);
         private Executor callbackExecutor;
+        private Executor executor;
+        private ThreadFactory threadFactory;
         private int frameBytesMax = Integer.MAX_VALUE;
         private int flowControlBytes = 4 << 20;
 
@@ -373,10 +376,34 @@ public final class MqClient implements AutoCloseable {
          *
          * <p>All producers and consumers share a supplied executor, so the executor needs a thread for each callback
          * that may block. With {@code Runnable::run}, callbacks run on the client's event loop. That avoids a thread
-         * switch, but the callbacks must never block.
+         * switch, but the callbacks must never block. Tasks that the executor rejects run on the client's own threads.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = executor;
+            return this;
+        }
+
+        /**
+         * Sets the executor that runs every {@link MessageListener} and {@link QueueListener}, such as a
+         * {@code ManagedExecutorService}. Order and concurrency limits stay the same. The client never shuts the
+         * executor down.
+         *
+         * <p>The executor may be bounded: while it blocks or rejects tasks, messages wait. It must not discard tasks
+         * silently. Futures and other callbacks do not use it, so a listener can wait for them even if it occupies the
+         * executor's only thread.
+         */
+        public Builder executor(Executor listeners) {
+            executor = Objects.requireNonNull(listeners, "listeners");
+            return this;
+        }
+
+        /**
+         * Sets the factory for the threads that run callbacks, listeners and the token supplier, such as a
+         * {@code ManagedThreadFactory}. The factory must not block. If it fails, the client logs a warning and uses a
+         * daemon thread. The event loop always has a daemon thread of its own.
+         */
+        public Builder threadFactory(ThreadFactory factory) {
+            threadFactory = Objects.requireNonNull(factory, "factory");
             return this;
         }
 
@@ -401,8 +428,8 @@ public final class MqClient implements AutoCloseable {
             return isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty();
         }
 
-        private CallCredentials effectiveCallCredentials() {
-            return authCredentials == null ? callCredentials : authCredentials.credentials(isPlainTextAllowed);
+        private CallCredentials effectiveCallCredentials(Callbacks callbacks) {
+            return authCredentials == null ? callCredentials : authCredentials.credentials(isPlainTextAllowed, callbacks.pooled(1));
         }
 
         /**

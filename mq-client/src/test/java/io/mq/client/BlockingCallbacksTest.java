@@ -213,8 +213,8 @@ class BlockingCallbacksTest extends WithRealBroker {
 
     @Test
     void interruptFlagIsClearedBetweenListenerTasks() {
-        Callbacks callbacks = new Callbacks(null);
-        Executor executor = callbacks.forListener();
+        Callbacks callbacks = new Callbacks(null, null, null);
+        Executor executor = callbacks.forListener(() -> false);
         CompletableFuture<Void> allQueued = new CompletableFuture<>();
 
         List<CompletableFuture<Boolean>> beganInterrupted = IntStream.range(0, MANY)

@@ -208,7 +208,7 @@ class ClientAuthenticationTest {
     private static String sentTo(RequestInfo connection, boolean isPlainTextAllowed) {
         AtomicReference<String> sent = new AtomicReference<>();
         AuthCredentials.fixed("secret")
-                .credentials(isPlainTextAllowed)
+                .credentials(isPlainTextAllowed, Runnable::run)
                 .applyRequestMetadata(connection, Runnable::run, new MetadataApplier() {
                     @Override
                     public void apply(Metadata headers) {

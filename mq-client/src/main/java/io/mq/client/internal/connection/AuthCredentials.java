@@ -7,7 +7,6 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.SecurityLevel;
 import io.grpc.Status;
-import io.mq.client.internal.support.DaemonThreads;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -29,23 +28,21 @@ public final class AuthCredentials {
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
     private final Supplier<String> header;
-    private final Executor executor;
+    private final boolean mayBlock;
 
-    private AuthCredentials(Supplier<String> header, Executor executor) {
+    private AuthCredentials(Supplier<String> header, boolean mayBlock) {
         this.header = header;
-        this.executor = executor;
+        this.mayBlock = mayBlock;
     }
 
     /** Creates credentials that send the same header with every call. */
     public static AuthCredentials fixed(String header) {
-        return new AuthCredentials(() -> header, Runnable::run);
+        return new AuthCredentials(() -> header, false);
     }
 
     /** Creates credentials that get a new header from the supplier for every call. */
     public static AuthCredentials fromSupplier(Supplier<String> header) {
-        // Run the supplier on a dedicated thread. On a callback thread it could deadlock, because all callback threads
-        // might be waiting for a stream that needs this header.
-        return new AuthCredentials(header, DaemonThreads.upTo(1, "mq-client-sign-in"));
+        return new AuthCredentials(header, true);
     }
 
     /**
@@ -74,7 +71,14 @@ public final class AuthCredentials {
         return "Bearer " + token;
     }
 
-    public CallCredentials credentials(boolean isPlainTextAllowed) {
+    /**
+     * Returns the credentials for gRPC.
+     *
+     * @param supplierThread runs a supplier. It must not be a callback executor, because all callback threads might be
+     *     waiting for a stream that needs the header.
+     */
+    public CallCredentials credentials(boolean isPlainTextAllowed, Executor supplierThread) {
+        Executor executor = mayBlock ? supplierThread : Runnable::run;
         return new CallCredentials() {
             @Override
             public void applyRequestMetadata(RequestInfo request, Executor loop, MetadataApplier call) {

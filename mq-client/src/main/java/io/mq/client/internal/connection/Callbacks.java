@@ -1,17 +1,19 @@
 package io.mq.client.internal.connection;
 
-import io.mq.client.internal.support.DaemonThreads;
 import io.mq.client.internal.support.Errors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 
 /**
  * Provides the executors that run the application's callbacks and listeners.
  *
  * <p>By default, the executors share a thread pool that grows on demand. Each producer, consumer and worker has its own
- * thread limit, so a blocking callback delays only its owner. If the application supplies an executor, that executor
- * replaces the pool.
+ * thread limit, so a blocking callback delays only its owner. The application can supply one executor for callbacks and
+ * one for listeners. The client never shuts those down.
  *
  * <p>Thread-safe.
  */
@@ -29,22 +31,50 @@ public final class Callbacks {
 
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
 
-    /** The client's own callback thread pool, or null if the application supplied an executor. */
+    private final ThreadPools pools;
     private final ExecutorService pool;
+    private final boolean hasCallbackExecutor;
+
+    /** The application's executor for listeners, or null. */
+    private final Executor listenerExecutor;
 
     private final Executor executor;
     private final Executor responses;
 
-    /**
-     * Creates the executors.
-     *
-     * @param supplied the application's executor, or null to use the client's own pool
-     */
-    public Callbacks(Executor supplied) {
-        pool = supplied == null ? DaemonThreads.onDemand("mq-client-callbacks") : null;
-        Executor threads = supplied == null ? pool : supplied;
-        executor = task -> threads.execute(() -> runAsCallback(task));
+    /** Creates the executors. Each argument is null unless the application supplied it. */
+    public Callbacks(Executor callbackExecutor, Executor listenerExecutor, ThreadFactory threadFactory) {
+        this.listenerExecutor = listenerExecutor;
+        pools = new ThreadPools(threadFactory);
+        pool = pools.onDemand("mq-client-callbacks");
+        hasCallbackExecutor = callbackExecutor != null;
+        executor = asCallbacks(
+                hasCallbackExecutor ? withFallback(callbackExecutor, pooled(RESPONSE_THREADS_MAX)) : pooled());
         responses = limited(RESPONSE_THREADS_MAX);
+    }
+
+    /** A rejected task must run somewhere, or its futures would never complete. */
+    private static Executor withFallback(Executor preferred, Executor fallback) {
+        return task -> {
+            try {
+                preferred.execute(task);
+            } catch (RejectedExecutionException e) {
+                fallback.execute(task);
+            }
+        };
+    }
+
+    /** The pool rejects tasks only after the client has closed, when the caller cannot be the event loop. */
+    private Executor pooled() {
+        return withFallback(pool, Runnable::run);
+    }
+
+    /** Returns a new executor that uses the client's own threads, so its tasks never wait for a callback. */
+    public Executor pooled(int threadsMax) {
+        return new LimitedExecutor(pooled(), threadsMax);
+    }
+
+    private static Executor asCallbacks(Executor threads) {
+        return task -> threads.execute(() -> runAsCallback(task));
     }
 
     private static void runAsCallback(Runnable task) {
@@ -63,7 +93,7 @@ public final class Callbacks {
     }
 
     private Executor limited(int threadsMax) {
-        if (pool == null) {
+        if (hasCallbackExecutor) {
             return executor;
         }
         Executor limited = new LimitedExecutor(executor, threadsMax);
@@ -80,8 +110,23 @@ public final class Callbacks {
     }
 
     /** Returns a new executor for the listener of one consumer. */
-    public Executor forListener() {
-        return limited(LISTENER_THREADS_MAX);
+    public Executor forListener(BooleanSupplier isStopped) {
+        return listenerExecutor == null ? limited(LISTENER_THREADS_MAX) : supplied(LISTENER_THREADS_MAX, isStopped);
+    }
+
+    /** The executor for the listener of one worker, and the action that releases its threads. */
+    public record WorkerThreads(Executor executor, Runnable release) {}
+
+    public WorkerThreads forWorker(int concurrency, BooleanSupplier isStopped) {
+        if (listenerExecutor != null) {
+            return new WorkerThreads(supplied(concurrency, isStopped), () -> {});
+        }
+        ExecutorService threads = pools.upTo(concurrency, "mq-client-worker");
+        return new WorkerThreads(threads, threads::shutdown);
+    }
+
+    private Executor supplied(int tasksMax, BooleanSupplier isStopped) {
+        return asCallbacks(new ListenerExecutor(listenerExecutor, pooled(1), tasksMax, isStopped));
     }
 
     /**
@@ -109,8 +154,6 @@ public final class Callbacks {
     }
 
     public void close() {
-        if (pool != null) {
-            pool.shutdown();
-        }
+        pool.shutdown();
     }
 }

@@ -61,7 +61,7 @@ public final class ListenerDispatcher {
         this.session = session;
         this.connection = connection;
         this.events = events;
-        this.executor = connection.callbacks().forListener();
+        this.executor = connection.callbacks().forListener(() -> stopped);
         this.rebalances = connection.callbacks().serial();
     }
 

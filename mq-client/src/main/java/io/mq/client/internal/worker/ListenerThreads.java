@@ -4,14 +4,15 @@ import io.mq.client.LeasedMessage;
 import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
-import io.mq.client.internal.support.DaemonThreads;
+import io.mq.client.internal.connection.Callbacks;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
+import java.util.Set;
 
 /**
  * Runs a worker's {@link QueueListener} on a thread pool. Messages with the same key run sequentially, and all others
@@ -29,9 +30,11 @@ final class ListenerThreads {
     record Finished(Lease lease, Settlement settlement) {}
 
     private final QueueListener listener;
-    private final ExecutorService threads;
+    private final Callbacks.WorkerThreads threads;
     private final Runnable onFinished;
-    private final ThreadLocal<Boolean> isListening = ThreadLocal.withInitial(() -> false);
+
+    /** The threads that are running the listener. Guarded by itself, so that no interrupt reaches a thread's next task. */
+    private final Set<Thread> listening = new HashSet<>();
 
     /**
      * The results that the event loop has not collected yet. Guarded by {@code this}, and bounded by the prefetch
@@ -47,9 +50,9 @@ final class ListenerThreads {
      * @param onFinished tells the event loop to call {@link #takeFinished}. It runs whenever the list of results
      *     changes from empty to non-empty.
      */
-    ListenerThreads(QueueListener listener, int concurrency, Runnable onFinished) {
+    ListenerThreads(QueueListener listener, int concurrency, Callbacks callbacks, Runnable onFinished) {
         this.listener = listener;
-        this.threads = DaemonThreads.upTo(concurrency, "mq-client-worker");
+        this.threads = callbacks.forWorker(concurrency, () -> stopped);
         this.onFinished = onFinished;
     }
 
@@ -58,11 +61,23 @@ final class ListenerThreads {
      * message that the listener does not acknowledge.
      */
     void submit(Lease first) {
-        threads.execute(() -> run(first));
+        threads.executor().execute(() -> {
+            synchronized (listening) {
+                listening.add(Thread.currentThread());
+            }
+            try {
+                run(first);
+            } finally {
+                synchronized (listening) {
+                    listening.remove(Thread.currentThread());
+                }
+                // An interrupt from close() may have arrived after the listener returned.
+                Thread.interrupted();
+            }
+        });
     }
 
     private void run(Lease first) {
-        isListening.set(true);
         Lease lease = first;
         while (lease != null && !stopped && lease.tryStart(System.nanoTime())) {
             Settlement settlement = work(lease.message);
@@ -101,7 +116,9 @@ final class ListenerThreads {
     }
 
     boolean isCurrent() {
-        return isListening.get();
+        synchronized (listening) {
+            return listening.contains(Thread.currentThread());
+        }
     }
 
     /** Stops passing messages to the listener. Listener calls that are in progress continue. */
@@ -112,6 +129,9 @@ final class ListenerThreads {
     /** Stops the threads, and interrupts listeners that are still running. */
     void close() {
         stop();
-        threads.shutdownNow();
+        threads.release().run();
+        synchronized (listening) {
+            listening.forEach(Thread::interrupt);
+        }
     }
 }
