@@ -28,6 +28,7 @@
     <module>mq-grpc</module>
     <module>mq-web</module>
     <module>mq-ear</module>
+    <module>mq-war</module>
     <module>mq-server</module>
     <module>mq-testkit</module>
     <module>mq-system-tests</module>

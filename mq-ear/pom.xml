@@ -49,13 +49,15 @@
           <version>10</version>
           <defaultLibBundleDir>lib</defaultLibBundleDir>
           <skinnyWars>true</skinnyWars>
-          <!-- File names omit the version, because @DependsOn refers to mq-ejb.jar by name. -->
+          <applicationName>mq</applicationName>
+          <!-- File names omit the version, because the launcher refers to jars by name. -->
           <outputFileNameMapping>@{artifactId}@@{dashClassifier?}@.@{extension}@</outputFileNameMapping>
           <modules>
             <webModule>
               <groupId>io.mq</groupId>
               <artifactId>mq-web</artifactId>
-              <contextRoot>/</contextRoot>
+              <!-- Payara looks this up in MicroProfile Config when it deploys the EAR. -->
+              <contextRoot>${MPCONFIG=mq.context-root:/mq}</contextRoot>
             </webModule>
           </modules>
         </configuration>

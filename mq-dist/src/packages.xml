@@ -9,7 +9,7 @@
   <property environment="env"/>
   <available property="has.dpkg" file="dpkg-deb" filepath="${env.PATH}"/>
 
-  <target name="all" depends="archive, debian, client">
+  <target name="all" depends="archive, debian, deployables, client">
     <checksum algorithm="SHA-256" format="MD5SUM" todir="${stage}/sums">
       <fileset dir="${dist}"/>
     </checksum>
@@ -64,6 +64,11 @@
       <tarfileset prefix="${top}" dir="${manual}"/>
       <tarfileset prefix="${top}/server-config" dir="../server-config" includes="jvm.options mq.properties mq.service"/>
     </tar>
+  </target>
+
+  <target name="deployables" depends="empty">
+    <copy tofile="${dist}/mq-${project.version}.ear" file="../mq-ear/target/mq.ear"/>
+    <copy tofile="${dist}/mq-${project.version}.war" file="../mq-war/target/mq.war"/>
   </target>
 
   <target name="debian-files" depends="programs, manual" if="has.dpkg">

@@ -12,7 +12,6 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.ejb.ConcurrencyManagement;
 import jakarta.ejb.ConcurrencyManagementType;
-import jakarta.ejb.DependsOn;
 import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionManagement;
@@ -20,10 +19,13 @@ import jakarta.ejb.TransactionManagementType;
 import jakarta.inject.Inject;
 import java.util.stream.Collectors;
 
-/** Starts the gRPC server with the application, and stops it before the broker stops. */
+/**
+ * Starts the gRPC server with the application, and stops it before the broker stops. Injecting the broker starts it
+ * first, and Payara stops singletons in the reverse order. {@code @DependsOn} cannot express this, because the broker's
+ * bean has different names in the EAR and in the WAR.
+ */
 @Singleton
 @Startup
-@DependsOn("mq-ejb.jar#BrokerBean")
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionManagement(TransactionManagementType.BEAN)
 public class GrpcServerBean {

@@ -42,6 +42,7 @@ final class ApplicationServer {
             throws IOException, StartupFailedException {
         // Tells the application that it may configure this JVM and Payara's HTTP listener.
         System.setProperty("io.mq.launcher", "true");
+        System.setProperty("mq.context-root", "/");
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked()));
         micro.setRootDir(domain.toFile());
         micro.setLogPropertiesFile(

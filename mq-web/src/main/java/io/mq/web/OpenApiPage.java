@@ -22,7 +22,7 @@ import org.yaml.snakeyaml.Yaml;
  * {@code META-INF/openapi.yaml} and from the Java records for JSON bodies. Payara could generate a document too, but it
  * would omit the error responses and list only one body type per operation.
  */
-@WebServlet({OpenApiPage.PATH, OpenApiPage.PATH + "/"})
+@WebServlet(value = {OpenApiPage.PATH, OpenApiPage.PATH + "/"}, asyncSupported = true)
 public class OpenApiPage extends HttpServlet {
 
     static final String PATH = "/openapi";
@@ -47,7 +47,7 @@ public class OpenApiPage extends HttpServlet {
     }
 
     /**
-     * Replaces the document's server URL, {@code /}, with the path prefix of a reverse proxy, if there is one.
+     * Replaces the document's server URL, {@code /}, with a reverse proxy's path prefix and the context root, if any.
      *
      * @param server the document's declaration of that URL, with {@code %s} in place of the URL
      */
@@ -70,7 +70,7 @@ public class OpenApiPage extends HttpServlet {
         String accept = request.getHeader("Accept");
         boolean isJsonWanted =
                 format == null ? accept != null && accept.contains("json") : format.equalsIgnoreCase("json");
-        String prefix = OriginAttribute.get(request).prefix();
+        String prefix = OriginAttribute.get(request).prefix() + request.getContextPath();
         byte[] document =
                 isJsonWanted ? withPrefix(prefix, JSON, "\"url\":\"%s\"") : withPrefix(prefix, YAML, "- url: %s\n");
         response.setContentType(isJsonWanted ? "application/json" : "text/plain");

@@ -29,7 +29,7 @@ import java.util.OptionalInt;
  * @param stack the JGroups protocol stack file; empty for the built-in stack
  * @param snapshotBytesPerSecond the rate limit for fetching snapshots
  * @param grpc the address at which clients and other nodes reach this node's gRPC server
- * @param http the address at which clients and other nodes reach this node's REST API
+ * @param http the address or URL at which clients and other nodes reach this node's REST API
  * @param certificates empty if nodes communicate without TLS
  */
 public record ClusterConfig(
@@ -43,7 +43,7 @@ public record ClusterConfig(
         Duration electionTimeout,
         long snapshotBytesPerSecond,
         HostAndPort grpc,
-        HostAndPort http,
+        String http,
         Optional<LiveCertificates> certificates) {
 
     /**
@@ -71,7 +71,7 @@ public record ClusterConfig(
                 configuration.get(ClusterSettings.ELECTION_TIMEOUT),
                 configuration.get(ClusterSettings.SNAPSHOT_BYTES_PER_SECOND),
                 reachable(configuration, NodeSettings.ADDR, address),
-                reachable(configuration, NodeSettings.HTTP_ADDR, address),
+                configuration.get(NodeSettings.HTTP_URL).orElseGet(() -> reachable(configuration, NodeSettings.HTTP_ADDR, address).toString()),
                 NodeFiles.certificates(configuration, address));
     }
 
@@ -151,6 +151,6 @@ public record ClusterConfig(
     }
 
     NodeAddresses addresses(String effectiveNodeId) {
-        return new NodeAddresses(effectiveNodeId, grpc.toString(), http.toString(), certificates.isPresent());
+        return new NodeAddresses(effectiveNodeId, grpc.toString(), http, certificates.isPresent());
     }
 }

@@ -1,5 +1,7 @@
 package io.mq.core.config;
 
+import java.net.URI;
+import java.util.Optional;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,23 @@ public final class NodeSettings {
 
     public static final Setting<HostAndPort> HTTP_ADDR =
             GROUP.address("mq.http-addr", "127.0.0.1:8080", "The listen address for REST, metrics and health checks.");
+
+    public static final Setting<Optional<String>> HTTP_URL = GROUP.add(
+            "mq.http-url",
+            "URL",
+            "",
+            "http or https URL with the context root, such as https://node1:8181/mq",
+            "Only for a cluster node on a stock Payara server: the URL to which the other nodes forward REST requests.",
+            NodeSettings::httpUrl);
+
+    /** Payara reads this setting, through a reference in the EAR's application.xml. */
+    public static final Setting<String> CONTEXT_ROOT = GROUP.add(
+            "mq.context-root",
+            "text",
+            "/mq",
+            "URL path",
+            "Only for the EAR on a stock Payara Server: the context root. It must be set in the server's MicroProfile Config.",
+            Function.identity());
 
     public static final Setting<String> NODE_ID = GROUP.add(
             "mq.node-id",
@@ -66,6 +85,16 @@ public final class NodeSettings {
             "How long all nodes must run a new version before it writes formats that the previous version cannot read. Until then, any node can be rolled back; 'mq cluster upgrade' ends the wait.");
 
     private NodeSettings() {}
+
+    private static Optional<String> httpUrl(String text) {
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!text.matches("https?://[^\\s/?#@]+(/[^\\s?#]*)?") || URI.create(text).getHost() == null) {
+            throw new IllegalArgumentException("is not the URL of a context root");
+        }
+        return Optional.of(text.replaceFirst("/+$", ""));
+    }
 
     private static Path dataDirectory(String text) {
         Parsers.require(!text.isEmpty(), "is empty");

@@ -1,5 +1,6 @@
 package io.mq.web.filter;
 
+import jakarta.servlet.DispatcherType;
 import io.mq.core.error.BrokerException;
 import io.mq.web.console.SecurityHeaders;
 import io.mq.web.problem.Problem;
@@ -29,7 +30,7 @@ import java.util.Set;
  * mishandle. For example, the container might return 200 for an unsupported method, or silently replace invalid
  * characters in a URL.
  */
-@WebFilter(urlPatterns = "/*", asyncSupported = true)
+@WebFilter(urlPatterns = "/*", asyncSupported = true, dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ASYNC})
 public class FrontFilter extends HttpFilter {
 
     /** The HTTP methods allowed for pages, as opposed to JAX-RS resources. */
@@ -62,8 +63,7 @@ public class FrontFilter extends HttpFilter {
                     HttpAuthenticator.RESPONDER,
                     new Responder(exchange, response, request.getMethod().equals("HEAD")));
         } catch (BrokerException e) {
-            e.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", ProblemMappers.seconds(delay)));
-            Problem.of(e).write(response);
+            refuse(e, response);
             return;
         }
         String method = request.getMethod();
@@ -102,7 +102,12 @@ public class FrontFilter extends HttpFilter {
         }
     }
 
-    private static void sendProblem(int status, HttpServletRequest request, HttpServletResponse response)
+    static void refuse(BrokerException refusal, HttpServletResponse response) throws IOException {
+        refusal.retryAfter().ifPresent(delay -> response.setHeader("Retry-After", ProblemMappers.seconds(delay)));
+        Problem.of(refusal).write(response);
+    }
+
+    static void sendProblem(int status, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         Problem.ofHttp(status, request.getMethod(), request.getRequestURI()).write(response);
     }

@@ -1,5 +1,6 @@
 package io.mq.web.filter;
 
+import io.mq.core.error.StartupReport;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -225,7 +226,8 @@ public class HttpAuthenticator {
     }
 
     private static Credentials credentials(HttpServletRequest request) {
-        X509Certificate[] chain = (X509Certificate[]) request.getAttribute(CERTIFICATES);
+        // Ignore client certificates on a stock server. It accepts those of every CA in its own trust store, not only mq's.
+        X509Certificate[] chain = StartupReport.hasLauncher() ? (X509Certificate[]) request.getAttribute(CERTIFICATES) : null;
         return credentials(
                 request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
     }

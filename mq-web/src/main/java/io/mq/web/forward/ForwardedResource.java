@@ -1,5 +1,6 @@
 package io.mq.web.forward;
 
+import io.mq.web.request.BasePaths;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.ForwardedCaller;
@@ -105,7 +106,7 @@ public class ForwardedResource {
                 });
     }
 
-    /** Returns the headers to forward. For an authenticated request, the caller's identity replaces the credentials. */
+    /** Returns the headers to forward. For an authenticated request, they include the caller's identity. */
     private Map<String, List<String>> headers(ContainerRequestContext request) {
         Optional<String> caller = session.forwardedCaller();
         if (caller.isEmpty()) {
@@ -113,7 +114,6 @@ public class ForwardedResource {
         }
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.getHeaders());
-        headers.remove(HttpHeaders.AUTHORIZATION);
         headers.put(ForwardedCaller.HEADER, List.of(caller.get()));
         return headers;
     }
@@ -126,13 +126,14 @@ public class ForwardedResource {
                 .forEach((name, values) -> values.forEach(value -> response.header(
                         name,
                         name.equalsIgnoreCase(HttpHeaders.LOCATION)
-                                ? origin.external(URI.create(localLocation(value, base)))
+                                ? origin.external(URI.create(localLocation(value, leaderResponse.leader().contextRoot(), base)))
                                 : value)));
         return response;
     }
 
     /** Rewrites a Location header to point to this node, because the client may be unable to reach the leader. */
-    static String localLocation(String location, URI base) {
-        return base.resolve(URI.create(location).getRawPath()).toString();
+    static String localLocation(String location, String leaderContextRoot, URI base) {
+        String path = BasePaths.withinApplication(URI.create(location).getRawPath(), leaderContextRoot);
+        return base.resolve(BasePaths.contextRoot(base) + path).toString();
     }
 }

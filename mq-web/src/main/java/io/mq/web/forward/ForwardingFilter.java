@@ -1,5 +1,6 @@
 package io.mq.web.forward;
 
+import io.mq.web.request.BasePaths;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import jakarta.annotation.Priority;
@@ -21,7 +22,7 @@ public class ForwardingFilter implements ContainerRequestFilter {
     /** Runs before the filters that normalize a request, so that the leader receives what the client sent. */
     static final int BEFORE_READING = Priorities.HEADER_DECORATOR - 1;
 
-    /** The request property with the original path and query. */
+    /** The request property with the original path and query, without the context root. */
     static final String TARGET = "io.mq.web.target";
 
     /** The request property with the {@link Leadership} of the shard whose leader must serve the request. */
@@ -40,7 +41,7 @@ public class ForwardingFilter implements ContainerRequestFilter {
         if (!leadership.isLeading() && METHODS.contains(request.getMethod())) {
             request.setProperty(LEADERSHIP, leadership);
             URI base = request.getUriInfo().getBaseUri();
-            request.setProperty(TARGET, target(request.getUriInfo().getRequestUri()));
+            request.setProperty(TARGET, BasePaths.withinApplication(target(request.getUriInfo().getRequestUri()), BasePaths.contextRoot(base)));
             request.setRequestUri(base, base.resolve(ForwardedResource.PATH));
         }
     }

@@ -1,5 +1,7 @@
 package io.mq.web.forward;
 
+import java.util.HashMap;
+import io.mq.core.session.ForwardedCaller;
 import io.mq.core.broker.Router;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.cluster.Leadership;
@@ -87,6 +89,10 @@ public final class HttpForwarder {
     private final Optional<NodeDialing> dialing;
     private final Executor executor;
     private final HttpClient client;
+
+    /** Calls leaders on stock servers, whose certificates the JVM's trust store verifies. */
+    private final HttpClient stockClient;
+
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
     /** The requests in flight, with their destinations. */
@@ -106,7 +112,14 @@ public final class HttpForwarder {
      * @param target the path and query, in their original encoding
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
-    record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {}
+    record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {
+
+        Request without(String header) {
+            Map<String, List<String>> others = new HashMap<>(headers);
+            others.keySet().removeIf(header::equalsIgnoreCase);
+            return new Request(method, target, others, body);
+        }
+    }
 
     /** The leader's response, without hop-by-hop headers. */
     record LeaderResponse(NodeAddresses leader, int status, Map<String, List<String>> headers, BodySource body) {}
@@ -131,6 +144,7 @@ public final class HttpForwarder {
         this.dialing = dialing;
         this.executor = executor;
         this.client = client(dialing, connectTimeout, executor);
+        this.stockClient = dialing.isEmpty() ? client : client(Optional.empty(), connectTimeout, executor);
         leaderships.forEach(leadership -> leadership.onChange(this::cancelRequestsToFormerLeaders));
     }
 
@@ -175,9 +189,7 @@ public final class HttpForwarder {
         NodeAddresses leader = destination.leader;
         CompletableFuture<HttpResponse<BodySource>> sent;
         try {
-            sent = dialing.isPresent() && leader.takesTls()
-                    ? sendEncrypted(request, leader)
-                    : client.sendAsync(outgoingRequest("http://" + leader.http(), request), HttpForwarder::body);
+            sent = start(request, leader);
         } catch (RuntimeException e) {
             permits.release();
             throw e;
@@ -206,6 +218,18 @@ public final class HttpForwarder {
                             response.body());
                 },
                 executor);
+    }
+
+    private CompletableFuture<HttpResponse<BodySource>> start(Request request, NodeAddresses leader) {
+        if (leader.hasHttpUrl()) {
+            // A stock server does not ask for this node's certificate, so the leader checks the caller's credentials itself.
+            return stockClient.sendAsync(
+                    outgoingRequest(leader.http(), request.without(ForwardedCaller.HEADER)), HttpForwarder::body);
+        }
+        Request vouched = first(request.headers(), ForwardedCaller.HEADER).isPresent() ? request.without("Authorization") : request;
+        return dialing.isPresent() && leader.takesTls()
+                ? sendEncrypted(vouched, leader)
+                : client.sendAsync(outgoingRequest("http://" + leader.http(), vouched), HttpForwarder::body);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mq.web.forward;
 
+import io.mq.web.transport.HttpThreads;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.NodeTls;
@@ -29,11 +30,7 @@ public class HttpForwarderBean {
     void start() {
         // Use a growing pool, because a thread may block on DNS. The limit on forwarded requests bounds the pool's
         // size.
-        executor = Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "mq-web-leader");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = Executors.newCachedThreadPool(HttpThreads.named("mq-web-leader"));
         requests = new HttpForwarder(
                 broker.leaderships(),
                 broker.status().nodeId(),

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 
 /**
- * Delays requests that need a leader while no leader is known. The requests wait before they enter the servlet
+ * Delays requests that need a leader while no leader is known. In the launcher, the requests wait before they enter the servlet
  * container, so they hold no thread. If this node wins the election, it can still serve them itself.
  *
  * <p>Thread-safe.
@@ -50,12 +50,8 @@ public final class LeaderWait {
      * Returns a future that completes, on any thread, when the request can be routed or the timeout has passed. The
      * future completes normally even on a timeout. {@link HttpForwarder} then rejects the request for lack of a leader.
      */
-    public CompletableFuture<Void> await(HttpRequestPacket request) {
-        if (hasAllLeaders || request.containsHeader(HttpForwarder.FORWARDED_BY)) {
-            return NO_WAIT;
-        }
-        String path = request.getRequestURI();
-        if (!path.startsWith(BasePaths.API + "/")) {
+    public CompletableFuture<Void> await(String path, boolean isForwarded) {
+        if (hasAllLeaders || isForwarded || !path.startsWith(BasePaths.API + "/")) {
             return NO_WAIT;
         }
         Waiter waiter =
@@ -68,6 +64,11 @@ public final class LeaderWait {
         return waiter.done()
                 .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenRun(() -> waiters.remove(waiter));
+    }
+
+    /** Like {@link #await(String, boolean)}, in the launcher. */
+    public CompletableFuture<Void> await(HttpRequestPacket request) {
+        return await(request.getRequestURI(), request.containsHeader(HttpForwarder.FORWARDED_BY));
     }
 
     int waitingCount() {

@@ -1,5 +1,6 @@
 package io.mq.web.grizzly;
 
+import io.mq.web.request.OtherApplications;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.glassfish.grizzly.http.server.HttpServerFilter;
@@ -17,7 +18,7 @@ public final class IgnoredUpgradeProbe extends HttpServerProbe.Adapter {
     @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
         HttpRequestPacket packet = request.getRequest();
-        if (packet.isIgnoreContentModifiers() && packet.getContentLength() <= 0 && !packet.isChunked()) {
+        if (packet.isIgnoreContentModifiers() && packet.getContentLength() <= 0 && !packet.isChunked() && !OtherApplications.serve(packet.getRequestURI())) {
             packet.setExpectContent(false);
         }
     }

@@ -1,5 +1,6 @@
 package io.mq.web.grizzly;
 
+import io.mq.web.request.OtherApplications;
 import java.util.regex.Pattern;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.http.server.HttpServerFilter;
@@ -22,7 +23,7 @@ public final class MalformedPathProbe extends HttpServerProbe.Adapter {
         RequestURIRef path = request.getRequest().getRequestURIRef();
         String sent = path.getURI();
         String readable = BARE.matcher(sent.replace("\\", "%5C")).replaceAll("%25");
-        if (!readable.equals(sent)) {
+        if (!readable.equals(sent) && !OtherApplications.serve(sent)) {
             path.setURI(readable);
         }
     }

@@ -9,11 +9,11 @@ import jakarta.ws.rs.core.Response.Status;
 import java.io.IOException;
 
 /** Renders errors that no resource handles: unknown paths, and requests that the application server rejects. */
-@WebServlet(ErrorPage.PATH)
+@WebServlet(value = ErrorPage.PATH, asyncSupported = true)
 public class ErrorPage extends HttpServlet {
 
     /** Must match web.xml. */
-    static final String PATH = "/problem";
+    public static final String PATH = "/problem";
 
     private static String path(HttpServletRequest request) {
         Object refused = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI);

@@ -88,7 +88,7 @@ public class TopicsResource {
         return responder
                 .after(barrier.readAsync(() -> session.watch().sample()))
                 .thenCompose(sample -> LISTINGS.submit(
-                        () -> page(parameters, sample), responder.exchange().executor()));
+                        () -> page(parameters, sample), responder.exchange().executor(), responder.exchange().whenResponding()));
     }
 
     private TopicList page(ListParameters parameters, Sample sample) {

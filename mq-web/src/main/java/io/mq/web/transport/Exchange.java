@@ -9,8 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.glassfish.grizzly.Closeable;
-import org.glassfish.grizzly.Connection;
 
 /**
  * One request and its response, from the first byte received until the last byte is written to the socket.
@@ -28,15 +26,12 @@ public final class Exchange {
     private static final CompletableFuture<Void> SENT = CompletableFuture.completedFuture(null);
 
     private final Exchanges all;
-    private final Connection<?> connection;
-
-    /** The connection for an HTTP/1 request, or the stream for an HTTP/2 request. */
-    private final Closeable channel;
-
+    private final ClientChannel channel;
     private final HttpMemory.Charge request;
     private final HttpMemory.Charge response;
     private final StallDetector stalls = new StallDetector();
 
+    private final CompletableFuture<Void> responding = new CompletableFuture<>();
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
 
@@ -48,9 +43,8 @@ public final class Exchange {
     private boolean isResponseComplete;
     private boolean isClosed;
 
-    Exchange(Exchanges all, Connection<?> connection, Closeable channel) {
+    Exchange(Exchanges all, ClientChannel channel) {
         this.all = all;
-        this.connection = connection;
         this.channel = channel;
         this.request = all.requests().new Charge();
         this.response = all.responses().new Charge();
@@ -64,7 +58,7 @@ public final class Exchange {
         throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
     }
 
-    /** The HTTP server's worker threads, on which all REST code runs. */
+    /** The worker threads, on which all REST code runs. */
     public Executor executor() {
         return all.executor();
     }
@@ -153,6 +147,12 @@ public final class Exchange {
         unsentBytes += bytes;
         response.growTo(unsentBytes);
         request.close();
+        responding.complete(null);
+    }
+
+    /** Returns a stage that completes just before the first write of the response, which may block. */
+    public CompletionStage<Void> whenResponding() {
+        return responding;
     }
 
     synchronized boolean hasLargeBacklog() {
@@ -204,7 +204,7 @@ public final class Exchange {
 
     /** Disconnects the client if it has stalled. Called once per {@link StallDetector#TICK}. */
     void check(boolean areRequestsContended, boolean areResponsesContended) {
-        if (!connection.isOpen() || !channel.isOpen()) {
+        if (!channel.isOpen()) {
             close();
         } else if (isReceiving
                 ? stalls.tick(areRequestsContended)
@@ -219,7 +219,7 @@ public final class Exchange {
      * stream.
      */
     public void abort() {
-        connection.terminateSilently();
+        channel.terminate();
         close();
     }
 

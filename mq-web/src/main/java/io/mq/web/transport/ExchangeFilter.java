@@ -1,5 +1,12 @@
 package io.mq.web.transport;
 
+import java.util.List;
+import java.nio.ByteBuffer;
+import io.mq.web.request.OtherApplications;
+import org.glassfish.grizzly.Buffer;
+import org.glassfish.grizzly.memory.Buffers;
+import org.glassfish.grizzly.memory.CompositeBuffer;
+import org.glassfish.grizzly.memory.MemoryManager;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.error.BrokerException;
@@ -81,20 +88,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private static final Attribute<Exchange> LATEST =
             Grizzly.DEFAULT_ATTRIBUTE_BUILDER.createAttribute(Exchange.ATTRIBUTE);
 
-    /** The extra bytes that a request body may have for the JSON around the message. */
-    private static final long BODY_OVERHEAD_BYTES = 1 << 20;
-
     private final Transport transport;
     private final Exchanges exchanges;
     private final Connections connections;
     private final SignIn signIn;
     private final Delay delay;
     private final long bodyBytesMax;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "mq-http-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer;
 
     private Filter fileCache;
 
@@ -105,8 +105,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
         this.delay = delay;
-        // Allow 4/3 of the maximum message size, because base64 encodes three bytes as four.
-        this.bodyBytesMax = configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + BODY_OVERHEAD_BYTES;
+        this.bodyBytesMax = Upload.bytesMax(configuration);
+        this.timer = HttpThreads.everyTick(this::check);
     }
 
     /**
@@ -118,8 +118,6 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
-        long tick = StallDetector.TICK.toMillis();
-        var unused = filter.timer.scheduleWithFixedDelay(filter::check, tick, tick, TimeUnit.MILLISECONDS);
         return filter;
     }
 
@@ -137,7 +135,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             @SuppressWarnings("rawtypes") // Grizzly's probes take raw connections.
             public void onRequestReceiveEvent(HttpServerFilter server, Connection connection, Request request) {
                 HttpRequestPacket packet = request.getRequest();
-                if (exchangeOf(packet) != null) {
+                if (exchangeOf(packet) != null || OtherApplications.serve(packet.getRequestURI())) {
                     return;
                 }
                 FilterChain chain = request.getContext().getFilterChain();
@@ -147,8 +145,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                         chain.set(place, ExchangeFilter.this);
                     }
                 }
-                Exchange exchange = exchanges.begin(
-                        connection, packet.getProcessingState().getHttpContext().getCloseable());
+                Exchange exchange = exchanges.begin(GrizzlyChannel.of(packet));
                 packet.setAttribute(Exchange.ATTRIBUTE, exchange);
                 if (!request.getInputBuffer().isFinished()) {
                     exchange.refuse(
@@ -209,7 +206,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         boolean isPipelined = connections.parsed(filters.getConnection()) == 0;
         HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
         Exchange exchange = exchangeOf(request);
-        if (exchange == null) {
+        if (exchange == null && !OtherApplications.serve(request.getRequestURI())) {
             Exchange before = LATEST.get(request.getProcessingState().getHttpContext());
             if (before != null && !before.whenSent().isDone()) {
                 // Wait until the previous response is sent. Otherwise responses would pile up in memory for a client
@@ -242,7 +239,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         HttpContext context = HttpContext.newInstance(
                 blocking.getContextStorage(), new AlwaysWritable(), blocking.getCloseable(), request);
         request.getProcessingState().setHttpContext(context.attach(filters));
-        Exchange exchange = exchanges.begin(filters.getConnection(), context.getCloseable());
+        Exchange exchange = exchanges.begin(GrizzlyChannel.of(request));
         request.setAttribute(Exchange.ATTRIBUTE, exchange);
         LATEST.set(context, exchange);
         connections.refusal(filters.getConnection()).ifPresent(refusal -> {
@@ -322,20 +319,27 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         exchange.setReceiving(false);
         boolean isBroken = HttpContent.isBroken(content);
         if (isBroken) {
-            upload.refuse(Field.invalid("body", "breaks off, or its chunks are malformed"));
+            upload.refuseAsBroken();
         } else {
-            upload.add(content.getContent());
+            upload.add(content.getContent().toByteBuffer().duplicate());
         }
         if (isBroken || content.isLast() || upload.isAbandoned()) {
             HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
             request.removeAttribute(UPLOAD);
             filters.setMessage(HttpContent.create(
-                    request, isBroken || content.isLast(), upload.finish(filters.getMemoryManager())));
+                    request, isBroken || content.isLast(), join(upload.finish(), filters.getMemoryManager())));
             return filters.getInvokeAction();
         }
         CompletableFuture<Void> ready = upload.whenReadyForMore().thenRun(() -> exchange.setReceiving(true));
         NextAction continueReading = filters.getStopAction();
         return ready.isDone() ? continueReading : suspend(filters, ready, () -> filters.resume(continueReading));
+    }
+
+    @SuppressWarnings("ByteBufferBackingArray") // Each block starts at index 0 of its array.
+    private static Buffer join(List<ByteBuffer> blocks, MemoryManager<?> buffers) {
+        CompositeBuffer whole = CompositeBuffer.newBuffer(buffers);
+        blocks.forEach(block -> whole.append(Buffers.wrap(buffers, block.array(), 0, block.limit())));
+        return whole;
     }
 
     /** Stops reading until the future completes, so that TCP flow control slows the client. */

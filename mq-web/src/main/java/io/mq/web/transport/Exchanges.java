@@ -12,8 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import org.glassfish.grizzly.Closeable;
-import org.glassfish.grizzly.Connection;
 
 /**
  * The open {@link Exchange}s of a node, and the limits that they share.
@@ -85,10 +83,18 @@ final class Exchanges {
         }
     }
 
-    Exchange begin(Connection<?> connection, Closeable channel) {
-        Exchange exchange = new Exchange(this, connection, channel);
+    Exchange begin(ClientChannel channel) {
+        Exchange exchange = new Exchange(this, channel);
         open.add(exchange);
         return exchange;
+    }
+
+    int openCount() {
+        return open.size();
+    }
+
+    void abortAll() {
+        open.forEach(Exchange::abort);
     }
 
     /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many long polls are waiting */

@@ -25,9 +25,10 @@ public final class SerialRequests {
     /**
      * Runs the step on the executor after all earlier steps.
      *
+     * @param responding completes when the response is rendered. The next step then starts, because writing may block.
      * @throws io.mq.core.error.BrokerException {@code BROKER_BUSY} if too many requests are waiting
      */
-    public synchronized <T> CompletionStage<T> submit(Supplier<T> step, Executor executor) {
+    public synchronized <T> CompletionStage<T> submit(Supplier<T> step, Executor executor, CompletionStage<Void> responding) {
         if (!permits.tryAcquire()) {
             throw HttpLimit.SERIAL_REQUESTS.refusal(WAITING_MAX);
         }
@@ -39,7 +40,7 @@ public final class SerialRequests {
                     var unused = result.completeAsync(step, Runnable::run);
                     permits.release();
                 },
-                executor);
+                executor).applyToEither(responding, done -> null);
         return result;
     }
 }

@@ -1,5 +1,9 @@
 package io.mq.web.transport;
 
+import io.mq.web.request.Field;
+import java.util.List;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.LimitSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -7,10 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.glassfish.grizzly.Buffer;
-import org.glassfish.grizzly.memory.Buffers;
-import org.glassfish.grizzly.memory.CompositeBuffer;
-import org.glassfish.grizzly.memory.MemoryManager;
 
 /** Collects the body of one request as it arrives, and charges it to the memory budget. Used by one thread at a time. */
 final class Upload {
@@ -29,6 +29,9 @@ final class Upload {
      * only after it has finished sending.
      */
     private static final long DISCARDED_BYTES_MAX = 64 << 20;
+
+    /** The extra bytes that a request body may have for the JSON around the message. */
+    private static final long OVERHEAD_BYTES = 1 << 20;
 
     private static final CompletableFuture<Void> READY = CompletableFuture.completedFuture(null);
 
@@ -54,11 +57,16 @@ final class Upload {
         this.signIn = signIn;
     }
 
+    /** Returns the limit for a body. It is 4/3 of the largest message, because base64 encodes three bytes as four. */
+    static long bytesMax(Configuration configuration) {
+        return configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + OVERHEAD_BYTES;
+    }
+
     /**
      * Appends a part of the body. The bytes are copied, because a small slice would keep Grizzly's whole read buffer in
      * memory.
      */
-    void add(Buffer part) {
+    void add(ByteBuffer part) {
         receivedBytes += part.remaining();
         exchange.received(part.remaining());
         if (!isRefused() && Math.max(declaredBytes, receivedBytes) > bytesMax) {
@@ -107,7 +115,11 @@ final class Upload {
                         COPIES * (declaredBytes < 0 ? bytesMax : declaredBytes), body.size(), exchange.executor());
     }
 
-    void refuse(BrokerException reason) {
+    void refuseAsBroken() {
+        refuse(Field.invalid("body", "breaks off, or its chunks are malformed"));
+    }
+
+    private void refuse(BrokerException reason) {
         exchange.refuse(reason);
         body.take();
         exchange.requestMemory().close();
@@ -122,14 +134,9 @@ final class Upload {
         return isRefused() && receivedBytes > DISCARDED_BYTES_MAX;
     }
 
-    /** Returns the whole body, or an empty buffer if the request was rejected. */
-    @SuppressWarnings("ByteBufferBackingArray") // Each block starts at index 0 of its array.
-    Buffer finish(MemoryManager<?> buffers) {
+    /** Returns the whole body, or no blocks if the request was rejected. Each block starts at index 0 of its array. */
+    List<ByteBuffer> finish() {
         exchange.requestMemory().resize(COPIES * body.size());
-        CompositeBuffer whole = CompositeBuffer.newBuffer(buffers);
-        for (ByteBuffer block : body.take()) {
-            whole.append(Buffers.wrap(buffers, block.array(), 0, block.limit()));
-        }
-        return whole;
+        return body.take();
     }
 }

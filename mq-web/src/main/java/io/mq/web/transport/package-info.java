@@ -1,6 +1,6 @@
 /**
- * Transfers HTTP bodies between sockets and memory, in a layer below the servlet container. This layer ensures that no
- * thread waits for a client and that every byte is charged to the memory budget.
- * {@link io.mq.web.transport.ExchangeFilter} is the entry point.
+ * Transfers HTTP bodies between sockets and memory. This layer ensures that no shared thread waits for a client and that
+ * every byte is charged to the memory budget. The entry point is {@link io.mq.web.transport.ExchangeFilter} in the
+ * launcher, and {@link io.mq.web.transport.ServletTransport} on a stock server.
  */
 package io.mq.web.transport;

@@ -3,6 +3,7 @@ package io.mq.web.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,8 @@ class SerialRequestsTest {
 
     @Test
     void nextStepStartsOnlyAfterPreviousStepEndsEvenIfItFails() {
-        var failing = requests.submit(() -> Integer.parseInt("x"), workers::add);
-        var next = requests.submit(() -> 2, workers::add);
+        var failing = requests.submit(() -> Integer.parseInt("x"), workers::add, new CompletableFuture<>());
+        var next = requests.submit(() -> 2, workers::add, new CompletableFuture<>());
         assertThat(workers).hasSize(1);
 
         workers.remove().run();
@@ -28,12 +29,12 @@ class SerialRequestsTest {
     @Test
     void requestsBeyondTheLimitAreRefusedUntilOneHasEnded() {
         for (int i = 0; i < SerialRequests.WAITING_MAX; i++) {
-            assertThat(requests.submit(() -> 1, workers::add)).isNotDone();
+            assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>())).isNotDone();
         }
-        assertThatThrownBy(() -> requests.submit(() -> 1, workers::add)).hasMessageContaining("'http-serial-requests'");
+        assertThatThrownBy(() -> requests.submit(() -> 1, workers::add, new CompletableFuture<>())).hasMessageContaining("'http-serial-requests'");
 
         workers.remove().run();
 
-        assertThat(requests.submit(() -> 1, workers::add)).isNotDone();
+        assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>())).isNotDone();
     }
 }
