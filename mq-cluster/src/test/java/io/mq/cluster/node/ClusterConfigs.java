@@ -47,7 +47,7 @@ public final class ClusterConfigs {
                 ELECTION_TIMEOUT,
                 100 << 20,
                 address,
-                address,
+                address.toString(),
                 certificates);
     }
 

@@ -1,5 +1,9 @@
 package io.mq.ejb.monitoring;
 
+import io.mq.core.access.SignIn;
+import io.mq.core.config.AccessSettings;
+import io.mq.core.config.Configuration;
+import io.mq.core.error.StartupReport;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
@@ -26,6 +30,9 @@ public class HealthChecks {
     @Inject
     private Provider<Broker> provider;
 
+    @Inject
+    private Provider<Configuration> configuration;
+
     private volatile Broker broker;
 
     /** Reports DOWN if the node can recover only through a restart. */
@@ -51,7 +58,10 @@ public class HealthChecks {
 
     private HealthCheckResponse answer(Predicate<BrokerHealth> isUp) {
         try {
-            return answer(isUp, broker().status());
+            BrokerStatus status = broker().status();
+            return mayShowDetails()
+                    ? answer(isUp, status)
+                    : HealthCheckResponse.named(NAME).status(isUp.test(status.health())).build();
         } catch (EJBException e) {
             return HealthCheckResponse.named(NAME)
                     .down()
@@ -70,6 +80,11 @@ public class HealthChecks {
                 ? response.build()
                 : response.withData("warnings", String.join("; ", status.warnings()))
                         .build();
+    }
+
+    /** A stock server serves {@code /health} itself, so mq cannot authenticate the caller there. */
+    private boolean mayShowDetails() {
+        return StartupReport.hasLauncher() || configuration.get().get(AccessSettings.SIGN_IN) != SignIn.REQUIRED;
     }
 
     /** @throws EJBException if the broker has not been created yet */

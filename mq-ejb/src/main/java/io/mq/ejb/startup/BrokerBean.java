@@ -100,6 +100,9 @@ public class BrokerBean {
             configuration =
                     ProcessSource.read(others.getPropertyNames(), key -> others.getOptionalValue(key, String.class));
             LogLevel.set(configuration.get(NodeSettings.LOG_LEVEL));
+            if (!StartupReport.hasLauncher()) {
+                StockServer.requireUrlInCluster(configuration);
+            }
             BrokerConfig config = BrokerConfig.from(configuration);
             config.memory().warning().ifPresent(text -> LOG.log(Level.WARNING, text));
             Optional<ClusterConfig> cluster = ClusterConfig.from(configuration);
@@ -112,6 +115,9 @@ public class BrokerBean {
             broker = open(config, cluster);
             broker.status().addProblemSource(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
+            if (!StartupReport.hasLauncher()) {
+                StockServer.warning(configuration).ifPresent(this::warn);
+            }
             metrics.addStatusOf(broker);
             singleSignOn.ifPresent(users -> broker.status().addProblemSource(users::problems));
             sessions = new Sessions(

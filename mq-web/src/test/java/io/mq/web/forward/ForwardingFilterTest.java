@@ -76,7 +76,10 @@ class ForwardingFilterTest {
     @Test
     void locationPointsToTheForwardingNode() {
         assertThat(ForwardedResource.localLocation(
-                        "http://leader:1/api/v1/topics/t%20", URI.create("http://here:2/api/v1/")))
+                        "http://leader:1/api/v1/topics/t%20", "", URI.create("http://here:2/api/v1/")))
                 .isEqualTo("http://here:2/api/v1/topics/t%20");
+        assertThat(ForwardedResource.localLocation(
+                        "http://leader:1/a/b/api/v1/topics/t", "/a/b", URI.create("http://here:2/mq/api/v1/")))
+                .isEqualTo("http://here:2/mq/api/v1/topics/t");
     }
 }
