@@ -69,6 +69,9 @@
     <junit.version>5.13.4</junit.version>
     <!-- The Netty version that grpc-netty depends on. -->
     <netty.version>4.2.17.Final</netty.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <!-- The version in Payara 6. The client is compiled against it, so that it cannot use newer API. -->
+    <opentelemetry-oldest.version>1.29.0</opentelemetry-oldest.version>
     <!-- The newest version on Maven Central. -->
     <payara.version>6.2025.10</payara.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>

@@ -36,6 +36,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+      <version>${opentelemetry.version}</version>
+    </dependency>
     <!-- The clients of the brokers that mq is compared with. Kafka's broker is in mq-bench-kafka. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

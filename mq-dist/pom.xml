@@ -30,7 +30,7 @@
       <artifactId>mq-system-tests</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The benchmarks are packaged without JMH and without the clients of other brokers. -->
+    <!-- The benchmarks are packaged without JMH, OpenTelemetry and the clients of other brokers. -->
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-bench</artifactId>
@@ -42,6 +42,10 @@
         </exclusion>
         <exclusion>
           <groupId>io.nats</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>

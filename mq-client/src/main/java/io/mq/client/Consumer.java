@@ -15,6 +15,7 @@ import io.mq.client.internal.consumer.ReadyPartitions;
 import io.mq.client.internal.consumer.ReceiveBuffer;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Waiting;
+import io.mq.client.internal.tracing.Tracing;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
@@ -69,10 +70,11 @@ public final class Consumer implements AutoCloseable {
     private final ConsumeSession session;
     private final ConsumerEvents events;
     private final ReentrantLock polling = new ReentrantLock();
+    private final Tracing tracing;
     private final Runnable onClose;
     private volatile ListenerDispatcher dispatcher;
 
-    private Consumer(ConsumerConfig config, Connection connection, Runnable onClose) {
+    private Consumer(ConsumerConfig config, Connection connection, Tracing tracing, Runnable onClose) {
         this.config = config;
         this.connection = connection;
         ReadyPartitions readyQueue = new ReadyPartitions();
@@ -81,12 +83,13 @@ public final class Consumer implements AutoCloseable {
         this.listenerScheduler = new ListenerScheduler(lock, assignments, readyQueue);
         this.session = new ConsumeSession(config, connection, lock, assignments, buffer);
         this.events = new ConsumerEvents(config, connection, assignments, session);
+        this.tracing = tracing;
         this.onClose = onClose;
     }
 
-    static Consumer open(ConsumerConfig config, Connection client, Runnable onClose) {
+    static Consumer open(ConsumerConfig config, Connection client, Tracing tracing, Runnable onClose) {
         Connection connection = client.forConsumers(coordinatorKey(config));
-        Consumer consumer = new Consumer(config, connection, onClose);
+        Consumer consumer = new Consumer(config, connection, tracing, onClose);
         try {
             Waiting.on(consumer.session.start(), consumer.waitMax(), "open the first stream");
         } catch (MqException e) {
@@ -134,7 +137,7 @@ public final class Consumer implements AutoCloseable {
         }
         try {
             assignments.markDeliveredProcessed();
-            return collect(atMost);
+            return tracing.poll(config, () -> collect(atMost));
         } finally {
             polling.unlock();
         }
@@ -206,8 +209,9 @@ public final class Consumer implements AutoCloseable {
             if (dispatcher != null) {
                 throw new IllegalStateException("this consumer already has a listener");
             }
-            dispatcher = new ListenerDispatcher(
-                    listener, listenerScheduler, assignments, buffer, session, connection, events);
+            MessageListener traced = tracing.wrap(config, listener);
+            dispatcher =
+                    new ListenerDispatcher(traced, listenerScheduler, assignments, buffer, session, connection, events);
         } finally {
             polling.unlock();
         }
@@ -251,6 +255,9 @@ public final class Consumer implements AutoCloseable {
         requireGroup();
         Map<TopicPartition, Long> asked = Map.copyOf(offsets);
         CompletableFuture<Void> outcome = new CompletableFuture<>();
+        CompletableFuture<Void> exposed = connection.callbacks().expose(outcome);
+        // Ending a span runs the application's span processors, so it must not happen on the event loop.
+        tracing.commit(config, asked.keySet(), exposed);
         connection.loop().execute(() -> {
             List<CompletableFuture<Long>> commits = new ArrayList<>();
             asked.forEach((partition, offset) -> commits.add(assignments
@@ -266,7 +273,7 @@ public final class Consumer implements AutoCloseable {
                         }
                     });
         });
-        return connection.callbacks().expose(outcome);
+        return exposed;
     }
 
     /** Like {@link #commitAsync()}, but waits for the result and throws an {@link MqException} on failure. */

@@ -17,6 +17,7 @@ import io.mq.client.internal.connection.Routes;
 import io.mq.client.internal.connection.ServerAddress;
 import io.mq.client.internal.connection.TlsFiles;
 import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.tracing.Tracing;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.nio.file.Path;
@@ -72,6 +73,7 @@ public final class MqClient implements AutoCloseable {
     private final Channels channels;
     private final ClientLoop loop;
     private final Connection connection;
+    private final Tracing tracing;
 
     /** The open producers and consumers, which must be closed before the connection. */
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
@@ -82,6 +84,7 @@ public final class MqClient implements AutoCloseable {
     private volatile boolean closed;
 
     private MqClient(Builder builder) {
+        tracing = builder.tracing == null ? Tracing.global() : builder.tracing;
         // Read the TLS files first, so that an invalid file fails before any thread is started.
         Optional<TlsFiles> tls = builder.tlsFiles();
         ChannelCredentials security = tls.map(TlsFiles::credentials).orElse(builder.channelCredentials);
@@ -158,7 +161,7 @@ public final class MqClient implements AutoCloseable {
     public Producer producer(ProducerConfig config) {
         requireOpen();
         Producer[] self = new Producer[1];
-        self[0] = Producer.open(config, connection, () -> open.remove(self[0]));
+        self[0] = Producer.open(config, connection, tracing, () -> open.remove(self[0]));
         open.add(self[0]);
         return self[0];
     }
@@ -176,7 +179,7 @@ public final class MqClient implements AutoCloseable {
     public Consumer consumer(ConsumerConfig config) {
         requireOpen();
         Consumer[] self = new Consumer[1];
-        self[0] = Consumer.open(config, connection, () -> open.remove(self[0]));
+        self[0] = Consumer.open(config, connection, tracing, () -> open.remove(self[0]));
         open.add(self[0]);
         return self[0];
     }
@@ -190,7 +193,7 @@ public final class MqClient implements AutoCloseable {
      */
     public QueueWorker worker(WorkerConfig config, QueueListener listener) {
         requireOpen();
-        QueueWorker worker = QueueWorker.open(config, listener, connection.forConsumers(config.group()));
+        QueueWorker worker = QueueWorker.open(config, listener, connection.forConsumers(config.group()), tracing);
         workers.add(worker);
         CompletableFuture<Void> unused = worker.ended().whenComplete((nothing, failure) -> workers.remove(worker));
         return worker;
@@ -266,6 +269,7 @@ public final class MqClient implements AutoCloseable {
         private ThreadFactory threadFactory;
         private int frameBytesMax = Integer.MAX_VALUE;
         private int flowControlBytes = 4 << 20;
+        private Tracing tracing;
 
         private Builder(String target) {
             this.target = Objects.requireNonNull(target, "target");
@@ -421,6 +425,19 @@ public final class MqClient implements AutoCloseable {
          */
         public Builder flowControlBytes(int bytes) {
             flowControlBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Sets the OpenTelemetry instance that traces sends and deliveries. By default, the client uses the global
+         * instance once the Java agent or the application has set it. {@code OpenTelemetry.noop()} turns tracing off.
+         *
+         * @param openTelemetry an {@code io.opentelemetry.api.OpenTelemetry}. It is declared as {@code Object} so that
+         *     frameworks can reflect on this class when the OpenTelemetry API is absent.
+         * @throws IllegalArgumentException if the argument has another type
+         */
+        public Builder openTelemetry(Object openTelemetry) {
+            tracing = Tracing.of(Objects.requireNonNull(openTelemetry, "openTelemetry"));
             return this;
         }
 

@@ -12,9 +12,12 @@ import io.mq.client.internal.producer.PartitionSender;
 import io.mq.client.internal.producer.PublishFuture;
 import io.mq.client.internal.producer.ScheduledSends;
 import io.mq.client.internal.producer.ShardPipelines;
+import io.mq.client.internal.producer.TracedCallback;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.client.internal.support.Waiting;
+import io.mq.client.internal.tracing.SendSpan;
+import io.mq.client.internal.tracing.Tracing;
 import io.mq.proto.PublishRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,12 +58,16 @@ public final class Producer implements AutoCloseable {
      */
     private static final int CALL_OVERHEAD_BYTES = 32 << 10;
 
+    /** The estimated heap size of a span with its attributes, which lives as long as its message is buffered. */
+    private static final int SPAN_OVERHEAD_BYTES = 768;
+
     private final ProducerConfig config;
     private final BufferBudget budget;
     private final ShardPipelines pipelines;
     private final Partitioner partitioner = new Partitioner();
     private final KeylessPartitioner keyless;
     private final ScheduledSends scheduled;
+    private final Tracing tracing;
     private final Runnable onClose;
     private volatile boolean isClosed;
 
@@ -69,6 +76,7 @@ public final class Producer implements AutoCloseable {
             BufferBudget budget,
             ShardPipelines pipelines,
             ScheduledSends scheduled,
+            Tracing tracing,
             Runnable onClose) {
         this.config = config;
         this.budget = budget;
@@ -76,16 +84,18 @@ public final class Producer implements AutoCloseable {
         this.keyless = new KeylessPartitioner(
                 budget::reservedBytes, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
         this.scheduled = scheduled;
+        this.tracing = tracing;
         this.onClose = onClose;
     }
 
     /** Creates a producer, and blocks until its first stream has opened and reported the number of partitions. */
-    static Producer open(ProducerConfig config, Connection connection, Runnable onClose) {
+    static Producer open(ProducerConfig config, Connection connection, Tracing tracing, Runnable onClose) {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
         ShardPipelines pipelines =
                 new ShardPipelines(config, id, connection, budget, new BuilderPool(config.compression()));
-        Producer producer = new Producer(config, budget, pipelines, new ScheduledSends(config, connection), onClose);
+        Producer producer =
+                new Producer(config, budget, pipelines, new ScheduledSends(config, connection), tracing, onClose);
         try {
             Waiting.on(pipelines.start(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {
@@ -121,14 +131,42 @@ public final class Producer implements AutoCloseable {
      * @throws MqException if the producer does not accept the message. The callback is not called in that case.
      */
     public void send(Message message, SendCallback callback) {
-        Record record = message.record();
+        SendSpan span = tracing.startSend("send", config.topic(), message.record());
+        if (span == null) {
+            append(message, message.record(), MESSAGE_OVERHEAD_BYTES, callback);
+        } else {
+            appendTraced(message, span, callback);
+        }
+    }
+
+    private void appendTraced(Message message, SendSpan span, SendCallback callback) {
+        Record record = span.addContextTo(message.record());
+        if (BatchBuilder.sizeOf(record) > recordBytesMax()) {
+            span.contextDropped();
+            record = message.record();
+        }
+        int added = record.headers().size() - message.record().headers().size();
+        SendCallback traced = new TracedCallback(callback, span, added);
+        try {
+            append(message, record, MESSAGE_OVERHEAD_BYTES + SPAN_OVERHEAD_BYTES, traced);
+        } catch (RuntimeException | Error e) {
+            span.failed(e);
+            throw e;
+        }
+    }
+
+    private int recordBytesMax() {
+        return pipelines.serverBatchBytesMax() - RecordBatch.HEADER_BYTES;
+    }
+
+    private void append(Message message, Record record, int overheadBytes, SendCallback callback) {
         int size = BatchBuilder.sizeOf(record);
         PartitionSender sender = senderFor(message, size);
-        int sizeMax = pipelines.serverBatchBytesMax() - RecordBatch.HEADER_BYTES;
+        int sizeMax = recordBytesMax();
         if (size > sizeMax) {
             throw Errors.tooLarge(size, sizeMax);
         }
-        int cost = size + MESSAGE_OVERHEAD_BYTES;
+        int cost = size + overheadBytes;
         reserveMemory(cost);
         boolean wake;
         try {
@@ -161,13 +199,24 @@ public final class Producer implements AutoCloseable {
     }
 
     private CompletableFuture<Scheduled> schedule(Message message, PublishRequest.Builder due) {
-        if (isClosed) {
-            throw Errors.closed("the producer");
-        }
         PublishRequest request = scheduled.request(message.record(), message.partition(), due);
         int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
-        reserveMemory(cost);
-        return scheduled.send(request, () -> budget.release(cost));
+        SendSpan span = tracing.startSend("schedule", config.topic(), message.record());
+        try {
+            if (isClosed) {
+                throw Errors.closed("the producer");
+            }
+            reserveMemory(cost);
+        } catch (MqException e) {
+            if (span != null) {
+                span.failed(e);
+            }
+            throw e;
+        }
+        Runnable release = () -> budget.release(cost);
+        return span == null
+                ? scheduled.send(request, release)
+                : scheduled.sendTraced(request, message.record(), span, release);
     }
 
     /**

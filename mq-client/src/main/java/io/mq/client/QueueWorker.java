@@ -2,6 +2,7 @@ package io.mq.client;
 
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Waiting;
+import io.mq.client.internal.tracing.Tracing;
 import io.mq.client.internal.worker.WorkerSession;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,8 +37,9 @@ public final class QueueWorker implements AutoCloseable {
         this.deadline = deadline;
     }
 
-    static QueueWorker open(WorkerConfig config, QueueListener listener, Connection connection) {
-        WorkerSession session = new WorkerSession(config, Objects.requireNonNull(listener, "listener"), connection);
+    static QueueWorker open(WorkerConfig config, QueueListener listener, Connection connection, Tracing tracing) {
+        Tracing.WorkerListeners listeners = tracing.wrap(config, Objects.requireNonNull(listener, "listener"));
+        WorkerSession session = new WorkerSession(config, listeners.messages(), listeners.settlements(), connection);
         try {
             Waiting.on(session.open(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {

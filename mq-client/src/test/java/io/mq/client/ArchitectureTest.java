@@ -52,6 +52,8 @@ class ArchitectureTest {
             .definedBy("io.mq.client.internal.stream..")
             .layer("connection")
             .definedBy("io.mq.client.internal.connection..")
+            .layer("tracing")
+            .definedBy("io.mq.client.internal.tracing..")
             .layer("support")
             .definedBy("io.mq.client.internal.support..")
             .whereLayer("producer")
@@ -64,8 +66,19 @@ class ArchitectureTest {
             .mayOnlyBeAccessedByLayers("producer", "consumer", "worker")
             .whereLayer("connection")
             .mayOnlyBeAccessedByLayers("producer", "consumer", "worker", "stream")
+            .whereLayer("tracing")
+            .mayOnlyBeAccessedByLayers("producer")
             .whereLayer("support")
             .mayOnlyBeAccessedByLayers("producer", "consumer", "worker", "stream", "connection");
+
+    @ArchTest
+    static final ArchRule onlyHiddenTracingClassesUseOpenTelemetry = noClasses()
+            .that()
+            .arePublic()
+            .or()
+            .resideOutsideOfPackage("io.mq.client.internal.tracing")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.opentelemetry.."));
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -73,7 +73,8 @@ final class PendingBatch {
         if (count == callbacks.length) {
             callbacks = Arrays.copyOf(callbacks, 2 * count);
         }
-        if (callback instanceof PublishFuture future) {
+        SendCallback target = callback instanceof TracedCallback traced ? traced.callback() : callback;
+        if (target instanceof PublishFuture future) {
             future.placeIn(outcome, count);
         }
         callbacks[count++] = callback;
@@ -134,6 +135,28 @@ final class PendingBatch {
         }
         resolve(Outcome.NONE);
         return List.of(first, second);
+    }
+
+    /** Returns whether the batch consists of one message, to which tracing has added headers. */
+    boolean isSingleTracedMessage() {
+        return count == 1 && callbacks[0] instanceof TracedCallback traced && traced.traceHeaders() > 0;
+    }
+
+    /** Replaces a {@linkplain #isSingleTracedMessage single traced message} with the application's original. */
+    PendingBatch withoutTraceHeaders(BuilderPool pool) {
+        TracedCallback traced = (TracedCallback) callbacks[0];
+        traced.span().contextDropped();
+        Record record = RecordCodec.decode(built.records().get(0));
+        int ownHeaders = record.headers().size() - traced.traceHeaders();
+        PendingBatch original = new PendingBatch(pool.take(), createdNanos);
+        original.add(
+                new Record(record.key(), record.payload(), record.headers().subList(0, ownHeaders)),
+                new TracedCallback(traced.callback(), traced.span(), 0),
+                budgetBytes);
+        original.completionTasks = completionTasks;
+        original.build(pool);
+        resolve(Outcome.NONE);
+        return original;
     }
 
     private PendingBatch part(List<ByteBuffer> records, int from, int to, long budget, BuilderPool pool) {

@@ -255,6 +255,9 @@ final class PublishPipeline implements PublishSession.Owner {
         } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.count() > 1 && !batch.knownStored) {
             // At least one message is invalid. Split the batch to isolate it, so that the other messages are stored.
             sender.replaceWithParts(batch, batch.split(builders), why);
+        } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.isSingleTracedMessage() && !batch.knownStored) {
+            // The trace headers may have pushed the message over a limit that only the server knows.
+            sender.replaceWithParts(batch, List.of(batch.withoutTraceHeaders(builders)), why);
         } else {
             sender.failedPermanently(batch, why);
             reports.failed(batch, batch.knownStored ? why.withUnknownOutcome() : why);

@@ -4,10 +4,14 @@ import com.google.protobuf.ByteString;
 import io.mq.batch.Record;
 import io.mq.client.ProducerConfig;
 import io.mq.client.Scheduled;
+import io.mq.client.internal.connection.CallbackFuture;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
+import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.ProtoEnums;
+import io.mq.client.internal.support.Reasons;
+import io.mq.client.internal.tracing.SendSpan;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
@@ -25,6 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe.
  */
 public final class ScheduledSends {
+
+    private static final Set<String> SIZE_REASONS = Set.of(Reasons.MESSAGE_TOO_LARGE, Reasons.HEADERS_TOO_LARGE);
 
     private final ProducerConfig config;
     private final Connection connection;
@@ -55,10 +61,60 @@ public final class ScheduledSends {
      *
      * @param onResponse runs before the returned future completes, on success and on failure
      */
-    @SuppressWarnings("CollectionUndefinedEquality") // The futures are deliberately compared by identity.
     public CompletableFuture<Scheduled> send(PublishRequest request, Runnable onResponse) {
+        return report(publish(request), onResponse);
+    }
+
+    /**
+     * Like {@link #send}, but adds the span's context to the request and ends the span. If the server refuses the
+     * message for its size, the request is sent once more without the context.
+     *
+     * @param record the record from which the request was built
+     */
+    public CompletableFuture<Scheduled> sendTraced(
+            PublishRequest request, Record record, SendSpan span, Runnable onResponse) {
+        PublishRequest.Builder traced = request.toBuilder();
+        span.addContextTo(record).headers().forEach(header -> traced.putHeaders(header.name(), header.value()));
+        boolean hasGrown = traced.getHeadersCount() > request.getHeadersCount();
+        CompletableFuture<PublishResponse> attempts = publishOnLoop(traced.build())
+                .exceptionallyCompose(failure -> {
+                    if (!hasGrown || !SIZE_REASONS.contains(Errors.of(failure).reason())) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    span.contextDropped();
+                    return publishOnLoop(request);
+                });
+        // A closed client fails the call immediately, and has no callback threads left.
         CompletableFuture<PublishResponse> call =
-                Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
+                attempts.isDone() ? attempts : connection.callbacks().expose(attempts);
+        return report(call, () -> {
+            onResponse.run();
+            // The call is complete, so the span ends before the application's future completes.
+            CompletableFuture<PublishResponse> unused = call.whenComplete((response, failure) -> {
+                if (failure == null) {
+                    span.stored(response.getPartition(), response.getOffset());
+                } else {
+                    span.failed(Errors.of(failure));
+                }
+            });
+        });
+    }
+
+    private CompletableFuture<PublishResponse> publish(PublishRequest request) {
+        return Unary.call(connection, MessageQueueServiceGrpc.getPublishMethod(), request);
+    }
+
+    /** The future completes without a callback thread, because all of them may be blocked on the final result. */
+    private CompletableFuture<PublishResponse> publishOnLoop(PublishRequest request) {
+        CompletableFuture<PublishResponse> call = publish(request);
+        if (call instanceof CallbackFuture<PublishResponse> exposed) {
+            var unused = exposed.resolved().whenComplete((response, failure) -> exposed.completeIfResolved());
+        }
+        return call;
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are deliberately compared by identity.
+    private CompletableFuture<Scheduled> report(CompletableFuture<PublishResponse> call, Runnable onResponse) {
         // newIncompleteFuture() returns a CallbackFuture, on which a callback can block without deadlocking.
         CompletableFuture<Scheduled> outcome = call.newIncompleteFuture();
         CompletableFuture<Void> reported = call.handle((answer, failure) -> {
@@ -66,7 +122,7 @@ public final class ScheduledSends {
             if (failure == null) {
                 outcome.complete(toScheduled(answer));
             } else {
-                outcome.completeExceptionally(failure);
+                outcome.completeExceptionally(Errors.of(failure));
             }
             return null;
         });

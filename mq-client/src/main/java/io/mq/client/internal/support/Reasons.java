@@ -6,6 +6,12 @@ public final class Reasons {
     /** The batch or one of its records is invalid. */
     public static final String INVALID_BATCH = "INVALID_BATCH";
 
+    /** The message or its key exceeds a size limit. */
+    public static final String MESSAGE_TOO_LARGE = "MESSAGE_TOO_LARGE";
+
+    /** The message's headers are too many or too large. */
+    public static final String HEADERS_TOO_LARGE = "HEADERS_TOO_LARGE";
+
     /** A newer stream with the same producer id was opened. */
     public static final String PRODUCER_FENCED = "PRODUCER_FENCED";
 

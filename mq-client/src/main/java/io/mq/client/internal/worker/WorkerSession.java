@@ -3,6 +3,7 @@ package io.mq.client.internal.worker;
 import io.mq.client.MqException;
 import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
+import io.mq.client.SettlementListener;
 import io.mq.client.WorkerConfig;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
@@ -71,14 +72,15 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     private ClientLoop.Timer inheritedRenewal = () -> {};
     private boolean closing;
 
-    public WorkerSession(WorkerConfig config, QueueListener listener, Connection connection) {
+    public WorkerSession(
+            WorkerConfig config, QueueListener listener, SettlementListener settlements, Connection connection) {
         this.config = config;
         this.connection = connection;
         this.stream = new ReconnectingStream<>(connection, this);
         this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
         this.threads = new ListenerThreads(
                 listener, config.concurrency(), connection.callbacks(), () -> connection.loop().later(this::advance));
-        this.reports = new SettlementReports(config.settlementListener(), connection.callbacks());
+        this.reports = new SettlementReports(settlements, connection.callbacks());
         this.leases = new HeldLeases(connection, threads, reports, this::advance);
         this.consumerId = config.consumerId().orElse("");
     }

@@ -1,0 +1,72 @@
+package io.mq.client.internal.tracing;
+
+import io.mq.client.DeliveryState;
+import io.mq.client.LeasedMessage;
+import io.mq.client.MqException;
+import io.mq.client.QueueListener;
+import io.mq.client.SettleException;
+import io.mq.client.WorkerConfig;
+import io.mq.proto.Settlement.Action;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.Scope;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Creates the spans of a queue worker: one for each listener call, and one for the settlement. Thread-safe. */
+final class WorkerSpans {
+
+    private final WorkerConfig config;
+
+    /** The settlements whose results have not been reported yet. There is at most one for each lease. */
+    private final Map<LeasedMessage, Span> settling = new ConcurrentHashMap<>();
+
+    WorkerSpans(WorkerConfig config) {
+        this.config = config;
+    }
+
+    @SuppressWarnings("try") // The try block never refers to the scope.
+    void process(Tracer tracer, LeasedMessage message, QueueListener listener) throws Exception {
+        SpanContext creation = TraceHeaders.read(message.headers()::get);
+        Span span = start(Conventions.process(tracer, message.topic(), creation), message);
+        Context context = Context.root().with(span);
+        Action action = Action.ACK;
+        try (Scope scope = context.makeCurrent()) {
+            listener.onMessage(message);
+        } catch (Throwable e) {
+            action = e instanceof SettleException settle ? settle.settlement().getAction() : Action.NACK;
+            if (action != Action.RELEASE) {
+                Conventions.recordOutcome(span, e);
+            }
+            throw e;
+        } finally {
+            span.end();
+            String operation = action.name().toLowerCase(Locale.ROOT);
+            SpanBuilder settlement = Conventions.span(tracer, "settle", operation, message.topic());
+            settling.put(message, start(settlement.setParent(context), message));
+        }
+    }
+
+    void settled(LeasedMessage message, DeliveryState state, MqException failure) {
+        Span span = settling.remove(message);
+        if (span != null) {
+            if (state != null) {
+                span.setAttribute("messaging.mq.message.state", state.name());
+            }
+            Conventions.recordOutcome(span, failure);
+            span.end();
+        }
+        config.settlementListener().onSettled(message, state, failure);
+    }
+
+    private Span start(SpanBuilder span, LeasedMessage message) {
+        return Conventions.withMessage(span, message.partition(), message.offset())
+                .setAttribute(Conventions.GROUP, config.group())
+                .setAttribute("messaging.mq.message.delivery_attempt", message.attempt())
+                .startSpan();
+    }
+}
