@@ -8,6 +8,7 @@ import { Facts, Icon, Text } from '../../ui/parts.js';
 import { CopyButton } from '../../ui/takeaway.js';
 import { bytesOf, hexDump, previewOf, SHOWN_BYTES_MAX, sizeOf, textOf } from './bytes.js';
 import { highlighted, isJson } from './json.js';
+import { traceIdOf } from './trace.js';
 
 export function Panel({ place, children }) {
   const panel = useRef();
@@ -32,11 +33,13 @@ const code = text => html`<code><${Text} value=${text} charsMax=${SHOWN_BYTES_MA
 /** `facts` are shown with the message's own. */
 export function Content({ message, facts }) {
   const { timestamp, key, headers } = message;
+  const traceId = traceIdOf(message);
   const named = Object.entries(headers).map(([name, value]) => [name, code(value)]);
   return html`
     <${Facts} of=${{
       Time: timestamp && html`<time title=${timestamp}>${time(timestamp)}</time>`,
       Key: key && code(previewOf(key, SHOWN_BYTES_MAX)),
+      'Trace id': traceId && html`${code(traceId)} <${CopyButton} text=${traceId}>Copy id<//>`,
       ...facts,
     }} />
     ${named.length > 0 && html`<h3>Headers</h3><${Facts} of=${Object.fromEntries(named)} />`}

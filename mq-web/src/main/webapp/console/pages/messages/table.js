@@ -4,6 +4,7 @@ import { html } from '../../ui/html.js';
 import { Text } from '../../ui/parts.js';
 import { Table } from '../../ui/table.js';
 import { previewOf, sizeOf } from './bytes.js';
+import { traceIdOf } from './trace.js';
 
 /** As addresses and the command line name a message. */
 export const placeOf = ({ partition, offset }) => `${partition}:${offset}`;
@@ -27,7 +28,15 @@ const COLUMNS = [
 
 const SIZE = { label: 'Size', look: 'minor number muted', cell: message => bytes(sizeOf(message)) };
 
+function shortTraceId(message) {
+  const id = traceIdOf(message);
+  return id && html`<span title=${id}>${id.slice(0, 8)}</span>`;
+}
+
+const TRACE = { label: 'Trace id', look: 'minor mono muted', cell: shortTraceId };
+
 /** `first` and `last` are further columns; the last ones make room for the message that the address names. */
 export const MessageTable = ({ messages, query, first, last = [SIZE], empty }) => html`
-  <${Table} label="Messages" columns=${[first, ...COLUMNS, ...(query.message ? [] : last)]} rows=${messages}
+  <${Table} label="Messages" rows=${messages}
+      columns=${[first, ...COLUMNS, ...(query.message ? [] : [messages.some(traceIdOf) && TRACE, ...last])]}
       rowKey=${placeOf} isCurrent=${message => placeOf(message) === query.message} empty=${empty} />`;

@@ -147,6 +147,22 @@ class ConsoleIT {
         browser.open("topics/" + topic + "?header=via=web&since=1h").sees("Filters (2)", "Nähnadel", "1 message found");
     }
 
+    @Test
+    void traceIdIsShownForMessagesAndDeadLetters() throws IOException {
+        String trace = "0af7651916cd43dd8448eb211c80319c";
+        api.createTopic("traced");
+        for (String id : List.of(trace, "0".repeat(32))) {
+            Map<String, String> headers = Map.of("traceparent", "00-" + id + "-b7ad6b7169203331-01");
+            api.call("POST", "topics/traced/messages", Map.of("payload", "", "headers", headers));
+        }
+
+        browser.use(ScreenProfile.WIDE_DARK).open("topics/traced").sees("0af76519").seesNo("00000000");
+        browser.press("0:0").sees("Trace id " + trace).check("trace-id");
+        api.reject("traced", "traced", "unwanted");
+        browser.open("dead-letters/traced/traced").sees("unwanted", "0af76519");
+        browser.press("0:0").sees("Trace id " + trace);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
     void seekShowsDryRunBeforeMovingGroupInAllTopics(ScreenProfile screen) throws IOException {
