@@ -49,17 +49,9 @@
           <version>10</version>
           <defaultLibBundleDir>lib</defaultLibBundleDir>
           <skinnyWars>true</skinnyWars>
-          <applicationName>mq</applicationName>
-          <!-- File names omit the version, because the launcher refers to jars by name. -->
+          <generateApplicationXml>false</generateApplicationXml>
+          <!-- File names omit the version, because application.xml and the launcher refer to files by name. -->
           <outputFileNameMapping>@{artifactId}@@{dashClassifier?}@.@{extension}@</outputFileNameMapping>
-          <modules>
-            <webModule>
-              <groupId>io.mq</groupId>
-              <artifactId>mq-web</artifactId>
-              <!-- Payara looks this up in MicroProfile Config when it deploys the EAR. -->
-              <contextRoot>${MPCONFIG=mq.context-root:/mq}</contextRoot>
-            </webModule>
-          </modules>
         </configuration>
       </plugin>
     </plugins>
@@ -76,10 +68,6 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-ear-plugin</artifactId>
             <executions>
-              <execution>
-                <id>default-generate-application-xml</id>
-                <phase>none</phase>
-              </execution>
               <execution>
                 <id>default-ear</id>
                 <phase>none</phase>

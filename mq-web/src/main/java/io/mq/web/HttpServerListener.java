@@ -1,5 +1,7 @@
 package io.mq.web;
 
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.inject.Instance;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
@@ -33,6 +35,9 @@ public class HttpServerListener implements ServletContextListener {
     @Inject
     private HttpAuthenticator authenticator;
 
+    @Inject
+    private Instance<RequestContextController> requestScopes;
+
     private Runnable disconnect = () -> {};
 
     @Override
@@ -45,7 +50,7 @@ public class HttpServerListener implements ServletContextListener {
         ServletTransport transport = new ServletTransport(broker.memory(), configuration);
         disconnect = transport::close;
         FilterRegistration.Dynamic filter = event.getServletContext()
-                .addFilter("dispatch", new DispatchFilter(transport, authenticator, leaderWait));
+                .addFilter("dispatch", new DispatchFilter(transport, authenticator, leaderWait, requestScopes));
         filter.setAsyncSupported(true);
         filter.addMappingForUrlPatterns(
                 EnumSet.of(DispatcherType.REQUEST, DispatcherType.ASYNC), /* isMatchAfter= */ false, "/*");

@@ -191,7 +191,7 @@ public final class WebFixture implements AutoCloseable {
         }
     }
 
-    /** Replaces the CDI producer {@link HttpAuthenticator#session}. */
+    /** Replaces the CDI producer {@code CurrentRequest.session}. */
     private static final class SessionOfRequest implements Supplier<Session> {
 
         @Inject
@@ -210,7 +210,7 @@ public final class WebFixture implements AutoCloseable {
 
         @Override
         public Responder get() {
-            return new HttpAuthenticator().responder(request);
+            return FrontFilter.responderOf(request);
         }
     }
 

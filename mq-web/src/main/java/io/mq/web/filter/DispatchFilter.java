@@ -1,5 +1,7 @@
 package io.mq.web.filter;
 
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.inject.Instance;
 import io.mq.core.error.BrokerException;
 import io.mq.web.forward.HttpForwarder;
 import io.mq.web.forward.LeaderWait;
@@ -29,8 +31,10 @@ public final class DispatchFilter extends HttpFilter {
     private final ServletTransport transport;
     private final HttpAuthenticator authenticator;
     private final LeaderWait leaderWait;
+    private final Instance<RequestContextController> requestScopes;
 
-    public DispatchFilter(ServletTransport transport, HttpAuthenticator authenticator, LeaderWait leaderWait) {
+    public DispatchFilter(ServletTransport transport, HttpAuthenticator authenticator, LeaderWait leaderWait, Instance<RequestContextController> requestScopes) {
+        this.requestScopes = requestScopes;
         this.transport = transport;
         this.authenticator = authenticator;
         this.leaderWait = leaderWait;
@@ -68,7 +72,15 @@ public final class DispatchFilter extends HttpFilter {
                         BasePaths.withinApplication(request.getRequestURI(), request.getContextPath()),
                         request.getHeader(HttpForwarder.FORWARDED_BY) != null)
                 .join();
-        transport.serve(request, new ProblemResponse(request, response), chain, () -> authenticator.admit(request));
+        // Payara does not activate CDI's request scope for an async dispatch.
+        RequestContextController requestScope = requestScopes.get();
+        requestScope.activate();
+        try {
+            transport.serve(request, new ProblemResponse(request, response), chain, () -> authenticator.admit(request));
+        } finally {
+            requestScope.deactivate();
+            requestScopes.destroy(requestScope);
+        }
     }
 
     /** Renders errors, because Payara shows no error page after an async dispatch. */

@@ -36,8 +36,13 @@ public class FrontFilter extends HttpFilter {
     /** The HTTP methods allowed for pages, as opposed to JAX-RS resources. */
     private static final List<String> READ_METHODS = List.of("GET", "HEAD");
 
+    private static final String RESPONDER = Responder.class.getName();
+
     @Inject
     private HttpAuthenticator authenticator;
+
+    @Inject
+    private CurrentRequest current;
 
     /** The servlet paths under which JAX-RS checks the HTTP method, so that this filter does not have to. */
     private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
@@ -48,6 +53,11 @@ public class FrontFilter extends HttpFilter {
     @SuppressWarnings("UnnecessaryAssignment") // Tests have no container to inject the field.
     public FrontFilter(HttpAuthenticator authenticator) {
         this.authenticator = authenticator;
+        this.current = new CurrentRequest();
+    }
+
+    public static Responder responderOf(HttpServletRequest request) {
+        return (Responder) request.getAttribute(RESPONDER);
     }
 
     @Override
@@ -60,12 +70,13 @@ public class FrontFilter extends HttpFilter {
             Exchange exchange = exchangeOf(request);
             authenticator.admit(request);
             request.setAttribute(
-                    HttpAuthenticator.RESPONDER,
+                    RESPONDER,
                     new Responder(exchange, response, request.getMethod().equals("HEAD")));
         } catch (BrokerException e) {
             refuse(e, response);
             return;
         }
+        current.set(request);
         String method = request.getMethod();
         if (method.equals("CONNECT")) {
             // Reject CONNECT here. Its body never ends, so any code that read the body would block forever.

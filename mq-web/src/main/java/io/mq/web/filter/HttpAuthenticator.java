@@ -39,9 +39,6 @@ import org.glassfish.grizzly.http.HttpRequestPacket;
 @ApplicationScoped
 public class HttpAuthenticator {
 
-    /** The name of the request attribute that holds the {@link Responder}. */
-    static final String RESPONDER = Responder.class.getName();
-
     private static final String SESSION = Session.class.getName();
 
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
@@ -94,17 +91,6 @@ public class HttpAuthenticator {
             session.requireUser();
         }
         request.setAttribute(SESSION, session);
-    }
-
-    /** Produces the session of the current request. */
-    @Produces
-    public Session session(HttpServletRequest request) {
-        return of(request);
-    }
-
-    @Produces
-    public Responder responder(HttpServletRequest request) {
-        return (Responder) request.getAttribute(RESPONDER);
     }
 
     /** Authenticates the caller without blocking a thread, before the request reaches the container. */
