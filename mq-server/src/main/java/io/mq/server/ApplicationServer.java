@@ -1,20 +1,31 @@
 package io.mq.server;
 
 import fish.payara.micro.BootstrapException;
+import fish.payara.micro.ClusterCommandResult;
 import fish.payara.micro.PayaraMicroRuntime;
 import fish.payara.micro.boot.AdminCommandRunner;
 import fish.payara.micro.boot.PayaraMicroBoot;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** Boots Payara Micro, and deploys and stops the mq application in it. */
+/** Boots Payara Micro, and deploys and stops mq and the user's applications in it. */
 final class ApplicationServer {
 
-    private static final String APPLICATION = "mq";
+    /** The name under which mq is deployed. */
+    static final String MQ = "mq";
+
+    /** The system property that lists the context roots whose requests mq's hooks in the HTTP listener must skip. */
+    private static final String CONTEXT_ROOTS = "io.mq.launcher.applications";
 
     private static final String MICRO = "fish.payara.micro.impl.PayaraMicroImpl";
 
@@ -31,29 +42,58 @@ final class ApplicationServer {
 
     private static final String HTTP = CONFIG + "network-config.protocols.protocol.http-listener.http.";
 
-    private final PayaraMicroRuntime runtime;
+    /** Settings that suit mq, but would change the behaviour of other applications. */
+    private static final List<String> SETTINGS_FOR_MQ_ALONE = List.of(
+            // Let non-UTF-8 paths, unexpected request bodies and TRACE reach mq, which rejects them with a useful error
+            // message.
+            HTTP + "uri-encoding=ISO-8859-1",
+            HTTP + "allow-payload-for-undefined-http-methods=true",
+            HTTP + "trace-enabled=true",
+            CONFIG + "cdi-service.enable-implicit-cdi=false");
 
-    private ApplicationServer(PayaraMicroRuntime runtime) {
+    /** Moves the OpenAPI document of the applications aside, because mq serves its own at /openapi. */
+    private static final List<String> SETTINGS_FOR_APPLICATIONS =
+            List.of(CONFIG + "microprofile-openapi-configuration.endpoint=server-openapi");
+
+    private final PayaraMicroRuntime runtime;
+    private final AdminCommandRunner commands;
+
+    /** The names of the user's deployed applications, newest first. */
+    private final Deque<String> deployed = new ArrayDeque<>();
+
+    private ApplicationServer(PayaraMicroRuntime runtime, AdminCommandRunner commands) {
         this.runtime = runtime;
+        this.commands = commands;
     }
 
     /** Boots Payara Micro without an application, because Payara crashes if an EAR is deployed during the boot. */
-    static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
+    static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http, List<WebApplication> applications)
             throws IOException, StartupFailedException {
         // Tells the application that it may configure this JVM and Payara's HTTP listener.
         System.setProperty("io.mq.launcher", "true");
         System.setProperty("mq.context-root", "/");
-        PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked()));
+        boolean isMqAlone = applications.isEmpty();
+        PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked(), isMqAlone));
         micro.setRootDir(domain.toFile());
         micro.setLogPropertiesFile(
                 directory.extract("mq/logging.properties", "logging.properties").toFile());
         micro.setPrintLogo(false);
         micro.setNoHazelcast(true);
         micro.setHttpPort(http.port());
-        micro.setMaxHttpThreads(HTTP_THREADS_MAX);
-        micro.setPreBootHandler(commands -> configure(commands, http));
+        if (isMqAlone) {
+            micro.setMaxHttpThreads(HTTP_THREADS_MAX);
+        } else {
+            System.setProperty(
+                    CONTEXT_ROOTS,
+                    applications.stream().map(WebApplication::contextRoot).collect(Collectors.joining(",")));
+        }
+        micro.setPreBootHandler(commands -> configure(commands, http, isMqAlone));
+        // Keep the command runner for deployments, because PayaraMicroRuntime.deploy discards their results.
+        AtomicReference<AdminCommandRunner> runner = new AtomicReference<>();
+        micro.setPostBootHandler(runner::set);
         try {
-            return new ApplicationServer(micro.bootStrap());
+            PayaraMicroRuntime runtime = micro.bootStrap();
+            return new ApplicationServer(runtime, runner.get());
         } catch (BootstrapException e) {
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL, "the application server did not start: " + e);
@@ -71,14 +111,9 @@ final class ApplicationServer {
         }
     }
 
-    private static void configure(AdminCommandRunner commands, HttpAddress http) {
+    private static void configure(AdminCommandRunner commands, HttpAddress http, boolean isMqAlone) {
         List<String> settings = List.of(
                 CONFIG + "network-config.network-listeners.network-listener.http-listener.address=" + http.listenHost(),
-                // Let non-UTF-8 paths, unexpected request bodies and TRACE reach the application, which rejects them
-                // with a useful error message.
-                HTTP + "uri-encoding=ISO-8859-1",
-                HTTP + "allow-payload-for-undefined-http-methods=true",
-                HTTP + "trace-enabled=true",
                 // Allow a long request line. A REST publish may put message headers in the query string, where
                 // percent-encoding can triple their size.
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
@@ -89,33 +124,68 @@ final class ApplicationServer {
                 CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,
                 // Move Payara's metrics endpoint aside, because the application serves /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
-                // Disable implicit bean discovery, because every module with beans has a beans.xml. Scanning all other
-                // libraries would take a sixth of the startup time.
-                CONFIG + "cdi-service.enable-implicit-cdi=false",
                 CONFIG + "phone-home-runtime-configuration.enabled=false");
-        settings.forEach(setting -> commands.run("set", setting));
+        Stream.concat(settings.stream(), (isMqAlone ? SETTINGS_FOR_MQ_ALONE : SETTINGS_FOR_APPLICATIONS).stream())
+                .forEach(setting -> commands.run("set", setting));
     }
 
-    /** @throws StartupFailedException with the application's own error message, if it reported one */
-    void deploy(Path ear) throws StartupFailedException {
-        boolean isDeployed = runtime.deploy(APPLICATION, "", ear.toFile());
-        // Check the application's own report too, because Payara may report a failed deployment as successful.
+    /** @throws StartupFailedException with mq's own error message, if it reported one */
+    void deployMq(Path ear) throws StartupFailedException {
+        // Disable implicit bean discovery, because every module with beans has a beans.xml. Scanning all other
+        // libraries would take a sixth of the startup time.
+        Optional<String> failure = tryDeploy(MQ, ear, "--properties=implicitCdiEnabled=false");
         StartupReport.requireNoFailure();
-        if (!isDeployed || StartupReport.find("grpc").isEmpty()) {
-            throw new StartupFailedException(
-                    StartupFailedException.INTERNAL, "the application did not start; see the log above for the cause");
+        if (failure.isPresent() || StartupReport.find("grpc").isEmpty()) {
+            throw notDeployed("mq.ear", failure.orElse("the gRPC server did not start"));
         }
     }
 
-    /** Undeploys the application, which first finishes its calls in progress, and then shuts down Payara. */
+    void deploy(WebApplication application) throws StartupFailedException {
+        ConsoleFilter.showApplications();
+        Optional<String> failure =
+                tryDeploy(application.name(), application.file(), "--contextroot=" + application.contextRoot());
+        if (failure.isPresent()) {
+            throw notDeployed(application.file().toString(), failure.get());
+        }
+        deployed.push(application.name());
+    }
+
+    /** Returns the cause if the deployment fails. Whatever part of the archive had started is then stopped. */
+    private Optional<String> tryDeploy(String name, Path archive, String option) {
+        try (DeploymentErrors errors = DeploymentErrors.watch()) {
+            ClusterCommandResult result = commands.run(
+                    "deploy",
+                    "--availabilityenabled=true",
+                    "--name=" + name,
+                    option,
+                    archive.toAbsolutePath().toString());
+            Optional<String> cause = errors.findCause(result);
+            if (cause.isPresent() && result.getExitStatus() != ClusterCommandResult.ExitStatus.FAILURE) {
+                runtime.undeploy(name);
+            }
+            return cause;
+        }
+    }
+
+    private static StartupFailedException notDeployed(String archive, String cause) {
+        return new StartupFailedException(
+                StartupFailedException.INTERNAL,
+                "cannot deploy %s: %s; see the log above for details".formatted(archive, cause));
+    }
+
+    /**
+     * Undeploys the user's applications, which can still call the broker while they stop. Then undeploys mq, which first
+     * finishes its calls in progress, and shuts down Payara.
+     */
     void stop() throws BootstrapException {
+        ShutdownNoise.beforeTheApplicationStops();
+        deployed.forEach(runtime::undeploy);
         try {
             ManagementFactory.getPlatformMBeanServer().invoke(new ObjectName(APPLICATION_HTTP), "closing", null, null);
         } catch (JMException e) {
             throw new IllegalStateException("the application has no HTTP listener", e);
         }
-        ShutdownNoise.beforeTheApplicationStops();
-        runtime.undeploy(APPLICATION);
+        runtime.undeploy(MQ);
         ShutdownNoise.afterTheApplicationHasStopped();
         runtime.shutdown();
     }

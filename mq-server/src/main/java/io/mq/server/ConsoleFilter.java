@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 
 /**
- * Filters the console log down to mq's own messages and the warnings and errors of other components. It also drops
- * errors caused by HTTP clients that disconnect mid-request or do not speak HTTP. Log levels cannot achieve this,
+ * Filters the console log down to the messages of mq and of deployed applications, and the warnings and errors of other
+ * components. It also drops errors caused by HTTP clients that disconnect mid-request or do not speak HTTP. Log levels cannot achieve this,
  * because the application server overrides the levels of its own loggers.
  */
 public final class ConsoleFilter implements Filter {
@@ -20,12 +21,54 @@ public final class ConsoleFilter implements Filter {
     private static final List<String> HTTP_SOCKETS =
             List.of("org.glassfish.grizzly.nio.", "org.glassfish.grizzly.ssl.");
 
+    /** The logger name prefixes of the application server and of mq's libraries. */
+    private static final List<String> PLATFORM = List.of(
+            "PayaraMicro",
+            "ShoalLogger",
+            "com.hazelcast.",
+            "com.sun.",
+            "fish.payara.",
+            "io.grpc.",
+            "io.netty.",
+            "jakarta.",
+            "javax.",
+            "org.apache.catalina.",
+            "org.apache.ratis.",
+            "org.eclipse.krazo.",
+            "org.glassfish.",
+            "org.hibernate.validator.",
+            "org.jboss.weld.",
+            "org.jgroups.");
+
+    /** Static, because the log manager creates the filter. */
+    private static volatile boolean showsApplications;
+
+    /** Also shows the messages of deployed applications from now on, at level INFO by default. */
+    static void showApplications() {
+        showsApplications = true;
+        Logger.getLogger("").setLevel(Level.INFO);
+    }
+
     @Override
     public boolean isLoggable(LogRecord record) {
         String logger = String.valueOf(record.getLoggerName());
-        return (logger.startsWith(OWN) || record.getLevel().intValue() >= Level.WARNING.intValue())
+        return (logger.startsWith(OWN)
+                        || record.getLevel().intValue() >= Level.WARNING.intValue()
+                        || (showsApplications && isFromApplication(logger, record)))
                 && !isClientDisconnect(record)
-                && !isNonHttpInput(record);
+                && !isNonHttpInput(record)
+                && !isMovedLibrary(record);
+    }
+
+    /** Matches the JSP engine's warning about each library that {@link LightEar} has moved out of the EAR. */
+    private static boolean isMovedLibrary(LogRecord record) {
+        return "org.glassfish.wasp.runtime.TldScanner".equals(record.getLoggerName())
+                && String.valueOf(record.getMessage()).contains("/applications/" + ApplicationServer.MQ + "/");
+    }
+
+    private static boolean isFromApplication(String logger, LogRecord record) {
+        return PLATFORM.stream().noneMatch(logger::startsWith)
+                || String.valueOf(record.getMessage()).contains("ServletContext.log():");
     }
 
     /**

@@ -55,13 +55,14 @@ final class LightEar {
     private LightEar() {}
 
     /**
+     * @param added the user's jars, which become libraries of the EAR
      * @param usesS3 whether to keep the libraries of the S3 store
      * @return the EAR to deploy, which works only in the given Payara domain
      */
-    static Path write(InputStream whole, Path domain, boolean usesS3) throws IOException {
+    static Path write(InputStream whole, List<Path> added, Path domain, boolean usesS3) throws IOException {
         Path light = domain.resolve("mq.ear");
         Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
-        List<String> classPath = new ArrayList<>();
+        List<Path> libraries = new ArrayList<>();
         try (ZipInputStream in = new ZipInputStream(new BufferedInputStream(whole, BUFFER_BYTES));
                 ZipOutputStream out = new ZipOutputStream(create(light))) {
             out.setLevel(Deflater.NO_COMPRESSION);
@@ -80,8 +81,17 @@ final class LightEar {
                 try (OutputStream file = create(library)) {
                     in.transferTo(file);
                 }
+                libraries.add(library);
+            }
+            for (Path jar : added) {
+                // The number keeps the name distinct from those of all other libraries.
+                String name = libraries.size() + "-" + jar.getFileName();
+                libraries.add(Files.copy(jar, outside.resolve(name.replaceAll("[^\\w.-]", "_"))));
+            }
+            List<String> classPath = new ArrayList<>();
+            for (Path library : libraries) {
                 if (hasDescriptor(library)) {
-                    out.putNextEntry(new ZipEntry(name));
+                    out.putNextEntry(new ZipEntry("lib/" + library.getFileName()));
                     Files.copy(library, out);
                 } else {
                     classPath.add(TO_THE_DOMAIN + OUTSIDE + "/" + library.getFileName());

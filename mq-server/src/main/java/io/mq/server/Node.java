@@ -21,11 +21,13 @@ final class Node {
     private static final String OTHER_EAR = "io.mq.server.ear";
 
     private final Map<String, String> settings;
+    private final UserArchives archives;
     private final PrintStream out;
 
     /** @param settings the validated settings that the launcher needs, by key */
-    Node(Map<String, String> settings, PrintStream out) {
+    Node(Map<String, String> settings, UserArchives archives, PrintStream out) {
         this.settings = settings;
+        this.archives = archives;
         this.out = out;
     }
 
@@ -42,17 +44,36 @@ final class Node {
             // yet.
             FutureTask<Path> application = new FutureTask<>(() -> application(domain));
             new Thread(application, "mq-unpack").start();
-            ApplicationServer server = ApplicationServer.boot(directory, domain, http);
-            server.deploy(await(application));
+            ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives.applications());
+            server.deployMq(await(application));
             signal.started();
-            // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
-            System.gc();
-            StartupBanner.print(out, http, Duration.ofNanos(System.nanoTime() - start));
-            signal.await();
+            deployApplications(server, signal);
+            if (!signal.isReceived()) {
+                // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
+                System.gc();
+                StartupBanner.print(out, http, archives.applications(), Duration.ofNanos(System.nanoTime() - start));
+                signal.await();
+            }
             out.println("mq is stopping…");
             server.stop();
         }
         out.println("mq has stopped");
+    }
+
+    /** Stops the server if a deployment fails, because the broker is already serving clients. */
+    private void deployApplications(ApplicationServer server, StopSignal signal)
+            throws StartupFailedException, BootstrapException {
+        try {
+            for (WebApplication application : archives.applications()) {
+                if (!signal.isReceived()) {
+                    server.deploy(application);
+                }
+            }
+        } catch (StartupFailedException e) {
+            StopSignal.startDeadline();
+            server.stop();
+            throw e;
+        }
     }
 
     private static Path await(Future<Path> application) throws InterruptedException, StartupFailedException {
@@ -68,7 +89,7 @@ final class Node {
         String other = System.getProperty(OTHER_EAR);
         try (InputStream ear =
                 other == null ? RuntimeDirectory.resource("mq/mq.ear") : Files.newInputStream(Path.of(other))) {
-            return LightEar.write(ear, domain, Boolean.parseBoolean(settings.get("uses-s3")));
+            return LightEar.write(ear, archives.libraries(), domain, Boolean.parseBoolean(settings.get("uses-s3")));
         }
     }
 }

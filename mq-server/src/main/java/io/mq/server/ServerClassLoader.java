@@ -44,15 +44,21 @@ final class ServerClassLoader extends ExplodedURLClassloader {
     private static final String SERVICES = "META-INF/services/";
 
     private final JarIndex modules;
+    private final boolean isMqAlone;
 
-    private ServerClassLoader(Path directory) throws IOException {
+    private ServerClassLoader(Path directory, boolean isMqAlone) throws IOException {
         super(directory.toFile());
-        modules = JarIndex.of(List.of(getURLs()));
+        this.modules = JarIndex.of(List.of(getURLs()));
+        this.isMqAlone = isMqAlone;
     }
 
-    /** Unpacks the application server's modules into a directory. */
-    static ServerClassLoader unpack(Path directory) throws IOException {
-        return new ServerClassLoader(directory);
+    /**
+     * Unpacks the application server's modules into a directory.
+     *
+     * @param isMqAlone false if other applications will be deployed, which may need any module
+     */
+    static ServerClassLoader unpack(Path directory, boolean isMqAlone) throws IOException {
+        return new ServerClassLoader(directory, isMqAlone);
     }
 
     @Override
@@ -99,7 +105,7 @@ final class ServerClassLoader extends ExplodedURLClassloader {
     @Override
     public Enumeration<URL> findResources(String name) throws IOException {
         List<URL> found = Collections.list(super.findResources(name));
-        if (name.startsWith(SERVICES)) {
+        if (isMqAlone && name.startsWith(SERVICES)) {
             found.removeIf(ServerClassLoader::isDormant);
         }
         return Collections.enumeration(found);

@@ -7,6 +7,8 @@ import io.mq.cli.command.TopicCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -26,11 +28,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Each option can also be set in other ways: --log-level=debug is mq.log-level=debug in the"
+            "Each option except --deploy and --library can also be set in other ways: --log-level=debug is mq.log-level=debug in the"
                     + " --config file, MQ_LOG_LEVEL=debug in the environment, or -Dmq.log-level=debug as a Java"
                     + " system property. docs/reference/configuration.md lists the allowed values.",
             "",
-            "Exit status: 0 normal shutdown, 1 internal error, 2 bad option or setting, 3 data directory"
+            "Exit status: 0 normal shutdown, 1 internal error or failed deployment, 2 bad option or setting, 3 data directory"
                     + " in use, 4 data directory unusable, 5 data of a newer mq, 6 damaged data, 7 address not"
                     + " available, 8 disk full."
         },
@@ -53,6 +55,19 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--version", versionHelp = true, description = "Show the version and exit.")
     @SuppressWarnings("UnusedVariable") // Picocli handles this option.
     private boolean isVersionWanted;
+
+    @Option(
+            names = "--deploy",
+            paramLabel = "WAR[:PATH]",
+            description = "Run a web application beside the broker. Its context root is PATH, or else comes from its"
+                    + " descriptor or file name. Can be repeated.")
+    private List<String> deployments = new ArrayList<>();
+
+    @Option(
+            names = "--library",
+            paramLabel = "JAR",
+            description = "Add a jar to mq itself, for example one with an IdentityStore. Can be repeated.")
+    private List<Path> libraries = new ArrayList<>();
 
     public static void main(String[] args) throws IOException {
         if (args.length > 0
@@ -128,7 +143,8 @@ public final class ServerCommand implements Callable<Integer> {
         setDefault("mp.health.default.readiness.empty.response", "DOWN");
         setDefault("mp.health.default.startup.empty.response", "DOWN");
         try {
-            new Node(PreflightChecks.run(), ownOutput()).run();
+            UserArchives archives = UserArchives.read(deployments, libraries);
+            new Node(PreflightChecks.run(), archives, ownOutput()).run();
             return 0;
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());

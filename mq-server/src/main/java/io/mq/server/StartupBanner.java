@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** Prints the startup banner, with the node's addresses and example commands. */
 final class StartupBanner {
@@ -13,7 +14,7 @@ final class StartupBanner {
 
     private StartupBanner() {}
 
-    static void print(PrintStream out, HttpAddress http, Duration startTime) {
+    static void print(PrintStream out, HttpAddress http, List<WebApplication> applications, Duration startTime) {
         boolean hasTls = StartupReport.find("tls").isPresent();
         boolean isSigningIn = StartupReport.find("sign-in").isPresent();
         String url = http.url(hasTls);
@@ -23,6 +24,9 @@ final class StartupBanner {
         line(out, "gRPC", grpc);
         line(out, "REST", url);
         line(out, "Console", url);
+        for (WebApplication application : applications) {
+            line(out, "Deployed", "%s%s (%s)".formatted(url, application.contextRoot(), application.file()));
+        }
         line(out, "Data", StartupReport.find("data").orElse(""));
         line(out, "Node", StartupReport.find("node").orElse(""));
         line(out, "Recovery", StartupReport.find("recovery").orElse(""));

@@ -52,6 +52,7 @@ final class StopSignal {
             // The node is still starting and has acknowledged nothing, so it can exit at once.
             Runtime.getRuntime().halt(0);
         }
+        startDeadline();
         received.countDown();
     }
 
@@ -59,8 +60,16 @@ final class StopSignal {
         isStarted = true;
     }
 
+    boolean isReceived() {
+        return received.getCount() == 0;
+    }
+
     void await() throws InterruptedException {
         received.await();
+    }
+
+    /** Ends the process if the shutdown that begins now takes too long. */
+    static void startDeadline() {
         Thread watchdog = new Thread(StopSignal::haltAfterDeadline, "mq-stop-watchdog");
         watchdog.setDaemon(true);
         watchdog.start();

@@ -9,6 +9,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -32,15 +33,15 @@ class LightEarTest {
                 "lib/plain.jar", Jars.of(Map.of("plain.txt", CONTENT)),
                 "lib/with blank.jar", Jars.of(Map.of("blank.txt", CONTENT)),
                 "lib/users.jar", Jars.of(Map.of("META-INF/beans.xml", new byte[0]))));
-        light = LightEar.write(new ByteArrayInputStream(ear), domain, false);
+        light = LightEar.write(new ByteArrayInputStream(ear), List.of(), domain, false);
     }
 
     @Test
     void awsSdkIsUnpackedOnlyForAnS3Store(@TempDir Path with, @TempDir Path without) throws IOException {
         byte[] ear = Jars.of(Map.of("lib/s3.jar", Jars.of(Map.of("s3.txt", CONTENT))));
 
-        LightEar.write(new ByteArrayInputStream(ear), with, true);
-        LightEar.write(new ByteArrayInputStream(ear), without, false);
+        LightEar.write(new ByteArrayInputStream(ear), List.of(), with, true);
+        LightEar.write(new ByteArrayInputStream(ear), List.of(), without, false);
 
         assertThat(with.resolve("libraries/s3.jar")).exists();
         assertThat(without.resolve("libraries")).isEmptyDirectory();

@@ -1,0 +1,112 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
+
+/** The archives of {@code --deploy} and {@code --library}, validated before the server boots. */
+record UserArchives(List<WebApplication> applications, List<Path> libraries) {
+
+    /** The first segments of the paths that mq serves. An application there would hide them. */
+    private static final Set<String> RESERVED_SEGMENTS = Set.of(
+            "",
+            "api",
+            "console",
+            "health",
+            "index.html",
+            "metrics",
+            "openapi",
+            "problem",
+            "server-metrics",
+            "server-openapi");
+
+    /** Allows only characters that need no percent-encoding, because mq compares the root with undecoded paths. */
+    private static final Pattern CONTEXT_ROOT = Pattern.compile("(/\\w[\\w.~-]*)+");
+
+    /** @param deployments each is {@code FILE} or {@code FILE:CONTEXT_ROOT} */
+    static UserArchives read(List<String> deployments, List<Path> libraries) throws StartupFailedException {
+        List<WebApplication> applications = new ArrayList<>();
+        for (String deployment : deployments) {
+            WebApplication application = application(deployment);
+            requireUsableRoot(application);
+            requireDistinct(application, applications);
+            applications.add(application);
+        }
+        for (Path library : libraries) {
+            requireFile("--library", library, ".jar");
+            try {
+                new ZipFile(library.toFile()).close();
+            } catch (IOException e) {
+                throw broken(library, e);
+            }
+        }
+        return new UserArchives(List.copyOf(applications), List.copyOf(libraries));
+    }
+
+    private static WebApplication application(String deployment) throws StartupFailedException {
+        String[] parts = deployment.split("(?<=\\.war):", 2);
+        Path file = Path.of(parts[0]);
+        requireFile("--deploy", file, ".war");
+        try {
+            return WebApplication.read(file, parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+        } catch (IOException e) {
+            throw broken(file, e);
+        }
+    }
+
+    private static void requireFile(String option, Path file, String extension) throws StartupFailedException {
+        if (!file.toString().endsWith(extension)) {
+            throw badOption("%s needs a %s file, found '%s'".formatted(option, extension, file));
+        }
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw badOption("%s: there is no readable file %s; check the path and its permissions"
+                    .formatted(option, file.toAbsolutePath()));
+        }
+    }
+
+    private static void requireUsableRoot(WebApplication application) throws StartupFailedException {
+        if (RESERVED_SEGMENTS.contains(application.contextRoot().split("/", -1)[1])) {
+            throw badRoot(application, "is one of mq's own paths");
+        }
+        if (!CONTEXT_ROOT.matcher(application.contextRoot()).matches()) {
+            throw badRoot(application, "must consist of segments of ASCII letters, digits, '_', '.', '~' and '-'");
+        }
+    }
+
+    private static void requireDistinct(WebApplication application, List<WebApplication> others)
+            throws StartupFailedException {
+        for (WebApplication other : others) {
+            if (other.contextRoot().equals(application.contextRoot())) {
+                throw badRoot(application, "is already used by " + other.file());
+            }
+        }
+        String name = application.name();
+        if (name.equals(ApplicationServer.MQ)
+                || others.stream().anyMatch(other -> other.name().equals(name))) {
+            throw badOption(
+                    "the application name '%s' of %s is already in use; rename the file, or change module-name in its web.xml"
+                            .formatted(name, application.file()));
+        }
+    }
+
+    private static StartupFailedException badRoot(WebApplication application, String problem) {
+        return badOption("the context root %1$s of %2$s %3$s; choose another with --deploy %2$s:/PATH"
+                .formatted(application.contextRoot(), application.file(), problem));
+    }
+
+    private static StartupFailedException badOption(String message) {
+        return new StartupFailedException(StartupFailedException.BAD_OPTION, message);
+    }
+
+    private static StartupFailedException broken(Path file, IOException cause) {
+        return new StartupFailedException(
+                StartupFailedException.INTERNAL,
+                "%s is not a valid archive (%s); build it again".formatted(file, cause.getMessage()));
+    }
+}

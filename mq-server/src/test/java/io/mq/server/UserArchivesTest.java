@@ -1,0 +1,84 @@
+package io.mq.server;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class UserArchivesTest {
+
+    @TempDir
+    private Path directory;
+
+    private String war(String name, String descriptor, String content) throws IOException {
+        byte[] war = Jars.of(Map.of("WEB-INF/" + descriptor, content.getBytes(StandardCharsets.UTF_8)));
+        return Files.write(directory.resolve(name), war).toString();
+    }
+
+    private String war(String name) throws IOException {
+        return war(name, "web.xml", "<web-app/>");
+    }
+
+    private static String rootOf(String deployment) throws StartupFailedException {
+        return UserArchives.read(List.of(deployment), List.of()).applications().get(0).contextRoot();
+    }
+
+    private static void assertRefused(int exitStatus, String message, String... deployments) {
+        assertThatThrownBy(() -> UserArchives.read(List.of(deployments), List.of()))
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        StartupFailedException.class, e -> assertThat(e.exitStatus()).isEqualTo(exitStatus));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web.xml, <a/>, /shop-1.0",
+        "web.xml, <a><module-name>store</module-name></a>, /store",
+        "web.xml, <a xmlns='urn:ee'><default-context-path>/apis</default-context-path></a>, /apis",
+        "payara-web.xml, <a><context-root> a/b/ </context-root></a>, /a/b",
+        "payara-web.xml, <a><!-- <context-root>/old</context-root> --></a>, /shop-1.0",
+        "glassfish-web.xml, <!DOCTYPE a SYSTEM 'missing.dtd'><a><context-root>/b</context-root></a>, /b"
+    })
+    void contextRootComesFromTheOptionOrDescriptorOrFileName(String descriptor, String content, String root)
+            throws Exception {
+        String war = war("shop-1.0.war", descriptor, content);
+
+        assertThat(rootOf(war)).isEqualTo(root);
+        assertThat(rootOf(war + ":/chosen")).isEqualTo("/chosen");
+    }
+
+    @Test
+    void unusableContextRootsAreRefused() throws IOException {
+        assertRefused(2, "mq's own paths", war("ROOT.war"));
+        assertRefused(2, "mq's own paths", war("console.war"));
+        assertRefused(2, "mq's own paths", war("a.war") + ":/api/v1/topics");
+        assertRefused(2, "must consist of", war("a,b.war"));
+        assertRefused(2, "must consist of", war("a.war") + ":/a/../api");
+    }
+
+    @Test
+    void contextRootsAndNamesMustBeDistinct() throws IOException {
+        assertRefused(2, "already used by", war("a.war"), war("b.war") + ":/a");
+        assertRefused(2, "name 'a'", war("a.war"), war("a.war") + ":/b");
+        assertRefused(2, "name 'mq'", war("mq.war"));
+    }
+
+    @Test
+    void missingAndBrokenFilesAreRefused() throws IOException {
+        assertRefused(2, "no readable file", directory.resolve("missing.war").toString());
+        assertRefused(2, "needs a .war file", war("a.ear"));
+        assertRefused(1, "WEB-INF/web.xml", war("a.war", "web.xml", "<web-app>"));
+        assertRefused(1, "not a valid archive", Files.writeString(directory.resolve("b.war"), "text").toString());
+        Path library = Files.writeString(directory.resolve("users.jar"), "text");
+        assertThatThrownBy(() -> UserArchives.read(List.of(), List.of(library)))
+                .hasMessageContaining("users.jar is not a valid archive");
+    }
+}
