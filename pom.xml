@@ -196,11 +196,6 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-jdk14</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
       <!-- The SDK's annotations are not needed at run time, and gRPC already puts an annotations.jar in the EAR. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -18,11 +18,9 @@
       <artifactId>mq-core</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Routes the log messages of Ratis to java.util.logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-jdk14</artifactId>
-      <scope>runtime</scope>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -78,6 +76,9 @@
 
   <build>
     <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
       <!-- Packages the example JGroups configurations, so that the built-in stacks are the files that users can
            copy. -->
       <resource>

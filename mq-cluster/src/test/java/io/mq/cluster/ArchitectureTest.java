@@ -68,6 +68,9 @@ class ArchitectureTest {
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest
+    static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
+
+    @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.mq.cluster.(*)..").should().beFreeOfCycles();
 }

@@ -182,6 +182,9 @@ class ArchitectureTest {
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest
+    static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
+
+    @ArchTest
     static final ArchRule unseededRandomIsNotUsed = noClasses().should().callConstructor(Random.class);
 
     /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */

@@ -5,10 +5,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.lang.ArchRule;
+import io.mq.core.config.ProcessSource;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.regex.Pattern;
 
 /** Architecture rules that hold in several modules. */
 public final class SharedRules {
@@ -21,7 +23,29 @@ public final class SharedRules {
             .belongToAnyOf(ForkJoinPool.class)
             .because("Ratis needs the common pool for every append of a follower");
 
+    /** The classes that change the JVM only if {@code StartupReport.hasLauncher()}, or that undo a library's change. */
+    private static final String MAY_CHANGE_THE_JVM = ".*\\.(StartupReport|LogLevel|S3Connection|RatisGlobals)";
+
+    private static final Pattern JVM_CHANGE = Pattern.compile("System\\.(set\\w+|clearProperty|getProperties|exit)"
+            + "|Runtime\\.(exit|halt|addShutdownHook)|File\\.deleteOnExit|Security\\.(set|add|insert)\\w+"
+            + "|Logger\\.(set\\w+|addHandler)|(Thread|Locale|TimeZone|SSLContext)\\.setDefault\\w*"
+            + "|JvmMetrics\\.builder");
+
+    public static final ArchRule NOTHING_CHANGES_THE_JVM = noClasses()
+            .that()
+            .haveNameNotMatching(MAY_CHANGE_THE_JVM)
+            .should()
+            .callMethodWhere(describe("the call affects the whole JVM", SharedRules::changesJvm))
+            .because("mq may share its server with other applications");
+
     private SharedRules() {}
+
+    private static boolean changesJvm(JavaMethodCall call) {
+        String target = call.getTargetOwner().getSimpleName() + "." + call.getName();
+        boolean readsSettings =
+                target.equals("System.getProperties") && call.getOriginOwner().isEquivalentTo(ProcessSource.class);
+        return JVM_CHANGE.matcher(target).matches() && !readsSettings;
+    }
 
     private static boolean usesCommonPool(JavaMethodCall call) {
         boolean isAsynchronous = call.getTargetOwner().isAssignableTo(CompletionStage.class)

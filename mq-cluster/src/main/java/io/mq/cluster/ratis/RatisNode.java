@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
+import io.mq.cluster.ratisfixes.RatisGlobals;
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.Deadlines;
@@ -126,6 +127,7 @@ public final class RatisNode implements Closeable {
      *     use
      */
     public void start(UUID cluster) throws IOException {
+        RatisGlobals.disableExit();
         requireFreePort();
         int stored = new LogFiles(disk).prepare(config.logs());
         RaftServer started = RaftServer.newBuilder()
@@ -152,7 +154,7 @@ public final class RatisNode implements Closeable {
     }
 
     /**
-     * Checks the Raft port in advance, because Ratis terminates the JVM if it cannot bind the port.
+     * Checks the Raft port in advance, because Ratis binds it only after opening the logs.
      *
      * @throws IOException if the port cannot be bound
      */
@@ -309,10 +311,7 @@ public final class RatisNode implements Closeable {
         return current;
     }
 
-    /**
-     * Stops the Ratis server. Ratis leaks timers, so the process must exit afterwards instead of redeploying the
-     * application.
-     */
+    /** Stops the Ratis server, except for the timers that {@link RatisGlobals#stopTimers} ends. */
     @Override
     public void close() throws IOException {
         Running current = running;

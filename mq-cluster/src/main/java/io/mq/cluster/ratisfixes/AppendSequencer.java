@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -59,12 +60,18 @@ public final class AppendSequencer {
 
     /**
      * Runs delayed retries on dedicated threads. They must not run on the common pool: a retry may block inside Ratis,
-     * and Ratis needs that pool to write appends.
+     * and Ratis needs that pool to write appends. Idle threads end after a second, because nothing stops this executor.
      */
     private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(
             POLL_MILLIS,
             TimeUnit.MILLISECONDS,
-            Executors.newCachedThreadPool(ConcurrentUtils.newThreadFactory("mq-appends")));
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    1,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    ConcurrentUtils.newThreadFactory("mq-appends")));
 
     private final Consumer<Throwable> onAppendFailure;
 

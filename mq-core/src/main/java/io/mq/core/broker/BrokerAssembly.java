@@ -99,6 +99,9 @@ final class BrokerAssembly {
     /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
 
+    /** The shards recovered so far. They are closed if startup fails. */
+    private final List<ShardData> recovered = new ArrayList<>();
+
     /** Tracks the memory that metadata uses. Null until all shards have been recovered. */
     private MetadataMemory metadata;
 
@@ -140,17 +143,27 @@ final class BrokerAssembly {
                 config.dataDirectory(),
                 platform.newNodeId(),
                 platform.clock().instant());
-        BrokerAssembly assembly = new BrokerAssembly(config, platform, directory, membership);
+        BrokerAssembly assembly = null;
         try {
+            assembly = new BrokerAssembly(config, platform, directory, membership);
             return assembly.assemble(stores);
         } catch (IOException | RuntimeException e) {
-            assembly.threads.stop();
-            Optional.ofNullable(assembly.tiering).ifPresent(BrokerAssembly::closeQuietly);
-            assembly.stores.forEach(BrokerAssembly::closeQuietly);
-            assembly.objectStore.ifPresent(BrokerAssembly::closeQuietly);
+            if (assembly != null) {
+                assembly.release();
+            }
             closeQuietly(directory);
             throw asStartupException(e, config);
         }
+    }
+
+    private void release() {
+        threads.stopMaintenance();
+        Optional.ofNullable(tiering).ifPresent(BrokerAssembly::closeQuietly);
+        recovered.forEach(BrokerAssembly::closeQuietly);
+        // A recovered shard has closed its own store.
+        stores.stream().skip(recovered.size()).forEach(BrokerAssembly::closeQuietly);
+        objectStore.ifPresent(BrokerAssembly::closeQuietly);
+        threads.stop();
     }
 
     private static StartupException asStartupException(Exception e, BrokerConfig config) {
@@ -178,7 +191,6 @@ final class BrokerAssembly {
         requireAllShards();
         reserve.releaseForRecovery();
         List<StateChangeRelay> relays = new ArrayList<>();
-        List<ShardData> recovered = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
             StateChangeRelay relay = new StateChangeRelay(shard == 0, counters, keyring, threads.maintenance());
             relays.add(relay);

@@ -49,6 +49,7 @@ public final class Preflight {
                     NodeSettings.HTTP_ADDR.key(),
                     configuration.get(NodeSettings.HTTP_ADDR).toString());
         } catch (StartupException e) {
+            StartupReport.calledByLauncher();
             StartupReport.failed(e);
             return Map.of();
         }

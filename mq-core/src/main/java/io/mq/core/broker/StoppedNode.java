@@ -25,6 +25,7 @@ public final class StoppedNode {
         try {
             return ProcessSource.read().get(NodeSettings.DATA_DIR).toString();
         } catch (StartupException e) {
+            StartupReport.calledByLauncher();
             StartupReport.failed(e);
             return "";
         }
@@ -43,6 +44,7 @@ public final class StoppedNode {
                     platform.newNodeId(),
                     platform.clock().instant());
         } catch (StartupException e) {
+            StartupReport.calledByLauncher();
             StartupReport.failed(e);
             return () -> {};
         }

@@ -25,8 +25,13 @@ public final class XaesGcm implements BatchCipher {
     /** The number of leading nonce bytes used for key derivation. The remaining bytes are the GCM nonce. */
     private static final int DERIVATION_NONCE_BYTES = 12;
 
-    /** Cipher instances are cached per thread, because creating one costs more than encrypting a small batch. */
-    private static final ThreadLocal<Ciphers> CIPHERS = ThreadLocal.withInitial(Ciphers::new);
+    /**
+     * Cipher instances are cached per thread, because creating one costs more than encrypting a small batch. The values
+     * must be JDK types, or a server's thread would keep an undeployed mq in memory.
+     */
+    private static final ThreadLocal<Cipher> AES = ThreadLocal.withInitial(() -> cipher("AES/ECB/NoPadding"));
+
+    private static final ThreadLocal<Cipher> GCM = ThreadLocal.withInitial(() -> cipher("AES/GCM/NoPadding"));
 
     private final SecretKeySpec key;
     private final RandomGenerator random;
@@ -47,17 +52,11 @@ public final class XaesGcm implements BatchCipher {
         this.subkey = doubled(encrypt(new byte[BLOCK_BYTES]));
     }
 
-    private static final class Ciphers {
-
-        private final Cipher aes = cipher("AES/ECB/NoPadding");
-        private final Cipher gcm = cipher("AES/GCM/NoPadding");
-
-        private static Cipher cipher(String transformation) {
-            try {
-                return Cipher.getInstance(transformation);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this JVM does not support " + transformation, e);
-            }
+    private static Cipher cipher(String transformation) {
+        try {
+            return Cipher.getInstance(transformation);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM does not support " + transformation, e);
         }
     }
 
@@ -76,7 +75,7 @@ public final class XaesGcm implements BatchCipher {
 
     private byte[] encrypt(byte[] blocks) {
         try {
-            Cipher aes = CIPHERS.get().aes;
+            Cipher aes = AES.get();
             aes.init(Cipher.ENCRYPT_MODE, key);
             return aes.doFinal(blocks);
         } catch (GeneralSecurityException e) {
@@ -102,7 +101,7 @@ public final class XaesGcm implements BatchCipher {
     private Cipher gcm(int mode, byte[] nonces, int at, byte[] context) throws GeneralSecurityException {
         GCMParameterSpec rest = new GCMParameterSpec(
                 TAG_BYTES * Byte.SIZE, nonces, at + DERIVATION_NONCE_BYTES, NONCE_BYTES - DERIVATION_NONCE_BYTES);
-        Cipher gcm = CIPHERS.get().gcm;
+        Cipher gcm = GCM.get();
         gcm.init(mode, derive(nonces, at), rest);
         gcm.updateAAD(context);
         return gcm;

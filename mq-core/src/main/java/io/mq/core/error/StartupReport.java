@@ -5,7 +5,7 @@ package io.mq.core.error;
  * application server and shares only JDK classes with the application.
  *
  * <p>{@code io.mq.startup.failure} holds an exit status, a space and an error message. The other
- * {@code io.mq.startup.*} properties describe the started node, for display to the user.
+ * {@code io.mq.startup.*} properties describe the started node, for display to the user. In another server, nothing is reported.
  */
 public final class StartupReport {
 
@@ -18,12 +18,21 @@ public final class StartupReport {
         return System.getProperty("io.mq.launcher") != null;
     }
 
+    /** Makes {@link #hasLauncher} true, for code that the launcher calls without an application server. */
+    public static void calledByLauncher() {
+        System.setProperty("io.mq.launcher", "true");
+    }
+
     /** Reports a startup failure. Only the first one is kept, because later failures are its consequences. */
     public static void failed(StartupException e) {
-        System.getProperties().putIfAbsent(PREFIX + "failure", e.failure().exitStatus() + " " + e.getMessage());
+        if (hasLauncher()) {
+            System.getProperties().putIfAbsent(PREFIX + "failure", e.failure().exitStatus() + " " + e.getMessage());
+        }
     }
 
     public static void started(String fact, String value) {
-        System.setProperty(PREFIX + fact, value);
+        if (hasLauncher()) {
+            System.setProperty(PREFIX + fact, value);
+        }
     }
 }

@@ -71,6 +71,11 @@ public final class DerbyCheckpointStore implements CheckpointStore {
         return new DerbyCheckpointStore(directory);
     }
 
+    /** Stops the Derby engine. Call this when the application stops, after closing all stores. */
+    public static void stopEngine() {
+        DerbySystem.stop();
+    }
+
     /** Returns an opener for offline commands, and turns off {@code derby.log} for the whole process. */
     public static CheckpointStore.Opener withoutLog() {
         DerbySystem.discardLog();

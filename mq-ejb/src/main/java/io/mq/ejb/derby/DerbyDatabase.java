@@ -44,9 +44,9 @@ final class DerbyDatabase implements Closeable {
 
     /** Opens the database in {@code directory} and checks it for damage, or creates it if it is missing. */
     static DerbyDatabase open(Path directory) throws IOException, SQLException {
-        DerbySystem.configure(directory.getParent());
         DerbyDatabase database = new DerbyDatabase(directory);
         if (Files.isDirectory(directory)) {
+            DerbySystem.start(directory.getParent());
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
             DerbyIntegrity.checkPages(database, directory);
         } else {
@@ -66,6 +66,7 @@ final class DerbyDatabase implements Closeable {
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);
         Files.createDirectories(directory.getParent());
+        DerbySystem.start(directory.getParent());
         deleteTree(unfinished);
         try (DerbyDatabase database = new DerbyDatabase(unfinished)) {
             database.source.setCreateDatabase("create");

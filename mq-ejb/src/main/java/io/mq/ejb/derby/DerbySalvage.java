@@ -24,7 +24,7 @@ final class DerbySalvage {
             return Optional.empty();
         }
         Path temporary = Files.createTempDirectory("mq-recover");
-        DerbySystem.configure(temporary);
+        DerbySystem.start(temporary);
         // DerbyDatabase.open() would refuse the whole database because of one bad page. Derby verifies each page it
         // reads.
         try (DerbyDatabase copy =

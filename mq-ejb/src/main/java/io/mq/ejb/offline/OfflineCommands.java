@@ -3,6 +3,7 @@ package io.mq.ejb.offline;
 import io.mq.core.broker.offline.OfflineContext;
 import io.mq.core.broker.offline.SnapshotRestore;
 import io.mq.core.broker.offline.StoredSnapshots;
+import io.mq.core.error.StartupReport;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class OfflineCommands {
      * @see OfflineContext#run
      */
     public static int run(String command, Map<String, String> options, Function<Path, Consumer<Path>> chownFor) {
+        StartupReport.calledByLauncher();
         return OfflineContext.run(DerbyCheckpointStore.withoutLog(), chownFor, task(command, options));
     }
 

@@ -1,5 +1,6 @@
 package io.mq.ejb.s3;
 
+import io.mq.core.error.StartupReport;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.S3Config;
 import io.mq.core.objectstore.S3Config.Keys;
@@ -14,8 +15,6 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.List;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -29,6 +28,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.TlsKeyManagersProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -43,13 +43,6 @@ final class S3Connection implements Closeable {
 
     /** More than the threads that use the store, so that no request waits for a connection. */
     private static final int CONNECTIONS_MAX = 64;
-
-    /**
-     * The library loggers whose debug output contains keys and message content. This field holds strong references,
-     * because a logger loses its level when it is garbage collected.
-     */
-    private static final List<Logger> LIBRARY_LOGS =
-            List.of(Logger.getLogger("software.amazon.awssdk"), Logger.getLogger("org.apache.hc.client5"));
 
     private final S3Config config;
     private volatile Keys keys;
@@ -73,7 +66,6 @@ final class S3Connection implements Closeable {
             keys = CredentialsFile.read(config.credentialsFile().get());
         }
         if (http == null) {
-            LIBRARY_LOGS.forEach(log -> log.setLevel(Level.INFO));
             http = new WriteTimeoutClient(newHttpClient(), config.timeout());
         }
         if (client == null) {
@@ -82,10 +74,20 @@ final class S3Connection implements Closeable {
         return client;
     }
 
-    private S3Client newClient() {
-        // The SDK parses ~/.aws even if the client has its own profile file. Only these properties prevent that.
-        System.setProperty("aws.configFile", "/dev/null");
-        System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+    private S3Client newClient() throws ObjectStoreException {
+        if (StartupReport.hasLauncher()) {
+            // The SDK parses ~/.aws even if the client has its own profile file. Only these properties prevent that.
+            System.setProperty("aws.configFile", "/dev/null");
+            System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+        }
+        try {
+            ProfileFile.defaultProfileFile();
+        } catch (RuntimeException e) {
+            throw new ObjectStoreException(
+                    "the AWS SDK cannot parse the server's AWS profiles (%s); correct or remove the files in ~/.aws"
+                            .formatted(e.getMessage()));
+        }
+        ProfileFile noProfiles = ProfileFile.aggregator().build();
         return S3Client.builder()
                 .httpClient(http)
                 .endpointOverride(config.endpoint())
@@ -100,7 +102,7 @@ final class S3Connection implements Closeable {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .overrideConfiguration(
-                        options -> options.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                        options -> options.defaultProfileFile(noProfiles).retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
                                 .build()))
                 .build();

@@ -4,6 +4,7 @@ import io.mq.cluster.jgroups.JGroupsPeers;
 import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterIdentity;
 import io.mq.cluster.node.ClusterNode;
+import io.mq.cluster.ratisfixes.RatisGlobals;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
@@ -15,7 +16,6 @@ import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
-import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -99,7 +99,7 @@ public class BrokerBean {
             Config others = ConfigProvider.getConfig();
             configuration =
                     ProcessSource.read(others.getPropertyNames(), key -> others.getOptionalValue(key, String.class));
-            LogLevel.set(configuration.get(NodeSettings.LOG_LEVEL));
+            LogLevel.set(configuration);
             if (!StartupReport.hasLauncher()) {
                 StockServer.requireUrlInCluster(configuration);
             }
@@ -130,8 +130,12 @@ public class BrokerBean {
             FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
             metrics.addSignInsOf(sessions);
             metrics.addCertificatesOf(tls);
-        } catch (StartupException e) {
-            StartupReport.failed(e);
+        } catch (RuntimeException | Error e) {
+            if (e instanceof StartupException failure) {
+                StartupReport.failed(failure);
+            }
+            // The container does not destroy a bean that failed to start.
+            stop();
             throw e;
         }
         report(broker.status());
@@ -258,6 +262,10 @@ public class BrokerBean {
         Stream.<AutoCloseable>of(broker, audit, node, certificates, singleSignOn.orElse(null))
                 .filter(Objects::nonNull)
                 .forEach(BrokerBean::close);
+        close(DerbyCheckpointStore::stopEngine);
+        if (node != null) {
+            close(RatisGlobals::stopTimers);
+        }
     }
 
     /**

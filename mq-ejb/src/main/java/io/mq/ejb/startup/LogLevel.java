@@ -1,9 +1,12 @@
 package io.mq.ejb.startup;
 
+import io.mq.core.config.Configuration;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.error.StartupReport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Sets the level of mq's loggers. */
+/** Sets the level of mq's loggers under the launcher. Another server keeps its own log settings. */
 final class LogLevel {
 
     /**
@@ -14,10 +17,15 @@ final class LogLevel {
 
     private LogLevel() {}
 
-    /** @param name error, warning, info or debug */
-    static void set(String name) {
+    static void set(Configuration configuration) {
+        if (!StartupReport.hasLauncher()) {
+            if (configuration.isGiven(NodeSettings.LOG_LEVEL)) {
+                MQ.warning("mq.log-level applies only to 'mq server'; set the level of io.mq in this server instead");
+            }
+            return;
+        }
         MQ.setLevel(
-                switch (name) {
+                switch (configuration.get(NodeSettings.LOG_LEVEL)) {
                     case "error" -> Level.SEVERE;
                     case "warning" -> Level.WARNING;
                     case "debug" -> Level.FINE;

@@ -158,7 +158,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
     /** Creates a database with one topic, as a version with the given schema would have saved it. */
     private static void createEarlier(Path directory, int schema) throws IOException, SQLException {
         Files.createDirectories(directory);
-        DerbySystem.configure(directory);
+        DerbySystem.start(directory);
         EmbeddedDataSource source = new EmbeddedDataSource();
         source.setDatabaseName(directory.resolve("derby").toString());
         source.setCreateDatabase("create");

@@ -99,7 +99,12 @@ public final class ShardData implements Closeable {
             Function<ShardState, StateListener> listenerOf) {
         LogStorage storage = LogStorage.on(platform.disk(), config.openFilesMax(), config.tailBytesMax());
         try {
-            return recover(platform, directory, store, storage, journals, memory, listenerOf);
+            try {
+                return recover(platform, directory, store, storage, journals, memory, listenerOf);
+            } catch (IOException | RuntimeException e) {
+                storage.files().close();
+                throw e;
+            }
         } catch (CorruptFileException e) {
             throw new StartupException(StartupFailure.CORRUPT_DATA, "stored data is damaged: " + e.getMessage(), e);
         } catch (DiskFullException e) {

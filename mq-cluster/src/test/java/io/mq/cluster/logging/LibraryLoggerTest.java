@@ -1,0 +1,43 @@
+package io.mq.cluster.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class LibraryLoggerTest {
+
+    @Test
+    void routineClusterMessagesStayBelowTheDefaultLevel() {
+        assertThat(logged("org.apache.ratis.Example", Level.INFO)).containsExactly("warn 3", "error 4");
+        assertThat(logged("org.apache.ratis.grpc.server.Example", Level.INFO)).containsExactly("error 4");
+        assertThat(logged("org.jgroups.Example", Level.CONFIG)).containsExactly("info 2", "warn 3", "error 4");
+        assertThat(logged("com.example.Example", Level.INFO)).containsExactly("info 2", "warn 3", "error 4");
+    }
+
+    @Test
+    void debugOutputOfTheS3ClientIsDroppedAtEveryLevel() {
+        assertThat(logged("org.apache.hc.client5.Example", Level.ALL)).containsExactly("info 2", "warn 3", "error 4");
+        assertThat(logged("com.example.Other", Level.ALL)).contains("debug 1");
+    }
+
+    private static List<String> logged(String name, Level level) {
+        List<String> messages = new ArrayList<>();
+        Logger target = Logger.getLogger(name);
+        org.slf4j.Logger library = LoggerFactory.getLogger(name);
+        target.setLevel(level);
+        target.setFilter(entry -> {
+            messages.add(entry.getMessage());
+            return false;
+        });
+        library.debug("debug {}", 1);
+        library.info("info {}", 2);
+        library.warn("warn {}", 3);
+        library.error("error {}", 4);
+        return messages;
+    }
+}
