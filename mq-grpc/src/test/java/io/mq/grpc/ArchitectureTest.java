@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.mq.core.SharedRules;
 import io.mq.core.broker.Broker;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.flow.OutboundFlow;
@@ -21,6 +22,9 @@ import java.util.concurrent.Executor;
 /** Enforces the dependency rules of the architecture page that involve this module. */
 @AnalyzeClasses(packages = "io.mq.grpc", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
+
+    @ArchTest
+    static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
 
     @ArchTest
     static final ArchRule doesNotDependOnTheEjbOrRestModules = noClasses()
