@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.config.ProcessSource;
+import io.mq.core.error.Deployment;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -16,6 +17,8 @@ import java.util.regex.Pattern;
 public final class SharedRules {
 
     public static final ArchRule NOTHING_RUNS_ON_THE_COMMON_POOL = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Deployment.class)
             .should()
             .callMethodWhere(describe("the common pool runs the task", SharedRules::usesCommonPool))
             .orShould()

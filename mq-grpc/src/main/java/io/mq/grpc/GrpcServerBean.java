@@ -2,6 +2,7 @@ package io.mq.grpc;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
+import io.mq.core.error.Deployment;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupReport;
 import io.mq.core.session.Sessions;
@@ -46,6 +47,10 @@ public class GrpcServerBean {
 
     @PostConstruct
     void start() {
+        Deployment.runOnOwnThread(this::listen);
+    }
+
+    private void listen() {
         try {
             server = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, tls);
         } catch (StartupException e) {
@@ -61,7 +66,7 @@ public class GrpcServerBean {
     @PreDestroy
     void stop() {
         if (server != null) {
-            server.close();
+            Deployment.runOnOwnThread(server::close);
         }
     }
 }

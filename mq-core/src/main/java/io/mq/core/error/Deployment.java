@@ -1,12 +1,58 @@
 package io.mq.core.error;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+
 /** Separates what ends with this application from what belongs to its server, which may deploy mq many times. */
 public final class Deployment {
+
+    /** How long a start waits for the common pool, which other applications may be occupying. */
+    private static final long COMMON_POOL_WAIT_SECONDS = 2;
 
     private Deployment() {}
 
     /** Returns true if a library's class comes from mq's archive, and false if the server shares its own copy. */
     public static boolean contains(Class<?> library) {
         return library.getClassLoader() == Deployment.class.getClassLoader();
+    }
+
+    /**
+     * Runs a task on a new thread, waits for it even if interrupted, and throws what it throws. Netty and Derby leave
+     * thread-local values behind, which on a server's thread would keep an undeployed mq in memory.
+     */
+    public static void runOnOwnThread(Runnable task) {
+        try {
+            CompletableFuture.runAsync(task, run -> new Thread(run, "mq-deployment").start())
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    /**
+     * Starts the JDK's thread for the timeouts of futures. That thread never ends, and keeps its creator's context class
+     * loader, inheritable thread-local values and the classes on the creator's stack. So a thread of the common pool
+     * creates it here, with only JDK code on its stack.
+     */
+    public static void startTimeoutThread() {
+        CountDownLatch started = new CountDownLatch(1);
+        CompletableFuture<Void> trigger = new CompletableFuture<>();
+        var unused = trigger.thenRunAsync(
+                started::countDown, CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run));
+        Runnable submit = () -> {
+            var unusedToo = trigger.completeAsync(() -> null, ForkJoinPool.commonPool());
+        };
+        new Thread(null, submit, "mq-deployment", 0, false).start();
+        try {
+            started.await(COMMON_POOL_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -91,18 +91,20 @@ public final class BrokerMetrics implements BrokerListener {
         }
     }
 
+    /** No metric has exemplars, because sampling them starts a thread that cannot be stopped. */
     private Histogram histogram(String name, String help, double[] bounds) {
         return Histogram.builder()
                 .name(name)
                 .unit(Unit.SECONDS)
                 .help(help)
                 .classicOnly()
+                .withoutExemplars()
                 .classicUpperBounds(bounds)
                 .register(registry);
     }
 
     private Counter counter(String name, String help) {
-        return Counter.builder().name(name).help(help).register(registry);
+        return Counter.builder().name(name).help(help).withoutExemplars().register(registry);
     }
 
     /** Registers the metrics that are read from the broker's status at scrape time. */

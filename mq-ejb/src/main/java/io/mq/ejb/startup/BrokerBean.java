@@ -17,6 +17,7 @@ import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.ProcessSource;
+import io.mq.core.error.Deployment;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
@@ -95,6 +96,7 @@ public class BrokerBean {
 
     @PostConstruct
     void start() {
+        Deployment.startTimeoutThread();
         try {
             Config others = ConfigProvider.getConfig();
             configuration =
@@ -112,7 +114,7 @@ public class BrokerBean {
             certificates = CertificateWatch.start(tls);
             singleSignOn = JwtUsers.from(configuration, containerUsers());
             metrics = new BrokerMetrics();
-            broker = open(config, cluster);
+            Deployment.runOnOwnThread(() -> broker = open(config, cluster));
             broker.status().addProblemSource(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
             if (!StartupReport.hasLauncher()) {
@@ -259,6 +261,10 @@ public class BrokerBean {
 
     @PreDestroy
     void stop() {
+        Deployment.runOnOwnThread(this::closeAll);
+    }
+
+    private void closeAll() {
         Stream.<AutoCloseable>of(broker, audit, node, certificates, singleSignOn.orElse(null))
                 .filter(Objects::nonNull)
                 .forEach(BrokerBean::close);
