@@ -145,6 +145,6 @@ class ArchiveIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     void checksumsMatchThePackages() throws IOException {
-        assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS")).contains(".tar.gz: OK", ".zip: OK");
+        assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS")).contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK");
     }
 }

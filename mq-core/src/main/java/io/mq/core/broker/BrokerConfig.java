@@ -84,7 +84,13 @@ public record BrokerConfig(
 
     /** @throws StartupException if the settings are inconsistent with each other */
     public static BrokerConfig from(Configuration configuration) {
-        return from(configuration, Runtime.getRuntime().maxMemory());
+        return from(configuration, ownHeapBytes(Runtime.getRuntime().maxMemory(), configuration.get(LimitSettings.HEAP_PERCENT)));
+    }
+
+    /** Returns mq's part of a heap that it may share with other applications. */
+    static long ownHeapBytes(long heapBytes, int percent) {
+        long smallestUsefulBytes = 256L << 20;
+        return Math.min(heapBytes, Math.max(smallestUsefulBytes, (long) (heapBytes * (percent / 100.0))));
     }
 
     /** Creates the configuration for a given maximum heap size. */

@@ -1,5 +1,6 @@
 package io.mq.core.config;
 
+import java.lang.System.Logger.Level;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.util.HashSet;
@@ -29,18 +30,18 @@ public final class ProcessSource {
 
     /** @throws StartupException if a key is unknown, a value is invalid, or the settings file is unreadable */
     public static Configuration read() {
-        return read(List.of(), name -> Optional.empty());
+        return new ProcessSource(System.getProperties(), System.getenv()).configuration(List.of(), name -> Optional.empty());
     }
 
     /**
      * Like {@link #read()}, but with an additional configuration source. In precedence, that source ranks below the
-     * {@code mq.config} file and above the settings in the data directory.
+     * {@code mq.config} file and above the settings in the data directory. The sources may be shared with other applications, so an unknown key is an error only if it looks like a mistyped setting.
      *
      * @param names the keys present in the additional source
      * @param others looks up a name in the additional source
      */
     public static Configuration read(Iterable<String> names, Function<String, Optional<String>> others) {
-        return new ProcessSource(System.getProperties(), System.getenv()).configuration(names, others);
+        return new ProcessSource(System.getProperties(), System.getenv()).sharedConfiguration(names, others);
     }
 
     /** Returns all entries of the file that {@code mq.config} names, or an empty map if that setting is not given. */
@@ -48,10 +49,27 @@ public final class ProcessSource {
         return new ProcessSource(System.getProperties(), System.getenv()).readFile();
     }
 
+    Configuration sharedConfiguration(Iterable<String> otherNames, Function<String, Optional<String>> others) {
+        Set<String> names = allNames(otherNames);
+        for (String name : names.stream().filter(Settings::isForeign).toList()) {
+            System.getLogger(ProcessSource.class.getName()).log(Level.WARNING, "Ignoring the {0}", Settings.unknownKey(name));
+            names.remove(name);
+        }
+        return validate(names, others);
+    }
+
     Configuration configuration(Iterable<String> otherNames, Function<String, Optional<String>> others) {
+        return validate(allNames(otherNames), others);
+    }
+
+    private Set<String> allNames(Iterable<String> otherNames) {
         Set<String> names = new HashSet<>(properties.stringPropertyNames());
         names.addAll(environment.keySet());
         otherNames.forEach(names::add);
+        return names;
+    }
+
+    private Configuration validate(Set<String> names, Function<String, Optional<String>> others) {
         Map<String, String> file = readFile();
         Function<String, Optional<String>> given =
                 name -> find(name).or(() -> Optional.ofNullable(file.get(name))).or(() -> others.apply(name));

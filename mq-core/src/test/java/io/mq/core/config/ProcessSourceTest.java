@@ -1,6 +1,7 @@
 package io.mq.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.core.error.StartupException;
@@ -210,5 +211,25 @@ class ProcessSourceTest {
                 .contains("none: there is no such file");
         assertThat(refusal(() -> read(Map.of("mq.config", directory.toString()), NOTHING)))
                 .contains("it is a directory");
+    }
+
+    @Test
+    void sharedSourcesMayHoldKeysOfOtherApplicationsButNoTypingMistakes() {
+        ProcessSource source = new ProcessSource(new Properties(), NOTHING);
+
+        Configuration configuration = source.sharedConfiguration(List.of("mq.queue-manager", "mq.address"), name -> Optional.empty());
+
+        assertThat(configuration.isGiven(NodeSettings.ADDR)).isFalse();
+        assertThatThrownBy(() -> source.sharedConfiguration(List.of("mq.acess.signin"), name -> Optional.empty()))
+                .hasMessageContaining("the nearest is mq.access.sign-in");
+    }
+
+    @Test
+    void httpUrlMustNameAContextRoot() {
+        assertThat(read(Map.of("mq.http-url", "https://[::1]:8181/a/mq/"), NOTHING).get(NodeSettings.HTTP_URL))
+                .contains("https://[::1]:8181/a/mq");
+        for (String url : List.of("node1:8080", "ftp://node1", "http://node1/mq?x", "http://node1:port")) {
+            assertThatThrownBy(() -> read(Map.of("mq.http-url", url), NOTHING)).hasMessageContaining("is not the URL of a context root");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.testkit.cluster;
 
+import java.io.UncheckedIOException;
 import io.mq.testkit.process.AtExit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class NamespaceNetwork implements Network {
     private final String subnet = "10.%d.%d".formatted(SECOND_OCTET_MIN + pid / 256 % 64, pid % 256);
     private final String bridge = "mqb" + pid;
     private final int nodes;
-    private final AtExit cleanup = AtExit.run("network-cleanup", this::remove);
+    private final AtExit cleanup = AtExit.run("network-cleanup", this::removeAtExit);
 
     /** The commands that undo the injected faults, oldest first. */
     private final List<String> undo = new ArrayList<>();
@@ -140,16 +141,29 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public void close() {
-        remove();
+        removeNamespaces();
+        Programs.tryRun("ip link del " + bridge);
         cleanup.close();
     }
 
-    /** Removes the namespaces and the bridge, if they exist. */
-    private void remove() {
+    /**
+     * Keeps the bridge until this JVM has ended. Without the bridge's route, clients that are still reconnecting would
+     * send their requests to the machine's real network.
+     */
+    private void removeAtExit() {
+        removeNamespaces();
+        try {
+            // The end of the JVM closes the shell's standard input.
+            new ProcessBuilder("sh", "-c", "read _; ip link del " + bridge).start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void removeNamespaces() {
         for (int node = 0; node < nodes; node++) {
             Programs.tryRun("ip link del " + veth(node));
             Programs.tryRun("ip netns del " + namespace(node));
         }
-        Programs.tryRun("ip link del " + bridge);
     }
 }

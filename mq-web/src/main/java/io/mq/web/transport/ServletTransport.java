@@ -1,5 +1,6 @@
 package io.mq.web.transport;
 
+import io.mq.web.request.Field;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryBudget;
@@ -115,6 +116,12 @@ public final class ServletTransport implements AutoCloseable {
         long declared = request.getContentLengthLong();
         Upload upload =
                 new Upload(exchange, declared, bodyBytesMax, () -> CompletableFuture.runAsync(signIn, Runnable::run));
+        String upgrade = request.getHeader("Upgrade");
+        if (upgrade != null && !upgrade.startsWith("h2c") && request.getHeader("Transfer-Encoding") != null) {
+            // Payara would not decode the chunks.
+            exchange.refuse(Field.invalid("Upgrade", "is not supported together with a chunked body; leave it out"));
+            return List.of();
+        }
         // Do not rely on the end of the stream. After an Upgrade header, Payara treats the whole connection as the body.
         long remaining = declared < 0 && mayHaveUnsizedBody(request) ? Long.MAX_VALUE : Math.max(declared, 0);
         byte[] buffer = new byte[(int) Math.min(READ_BYTES, remaining)];

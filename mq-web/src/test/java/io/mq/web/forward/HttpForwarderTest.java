@@ -244,4 +244,26 @@ class HttpForwarderTest {
 
         assertThat(get(requests.send(get("/x"), leadership)).status()).isEqualTo(418);
     }
+
+    private RecordedHttpRequest forwardSignedIn() throws Exception {
+        Map<String, List<String>> headers = Map.of("authorization", List.of("Bearer t"), "mq-caller", List.of("c"));
+        get(requests.send(new Request("GET", "/api/v1/topics", headers, NO_BODY), leadership)).body().close();
+        return get(recorded);
+    }
+
+    @Test
+    void leaderInTheLauncherGetsTheCallersIdentityButNoCredentials() throws Exception {
+        assertThat(forwardSignedIn().headers()).containsKey("Mq-caller").doesNotContainKey("Authorization");
+    }
+
+    @Test
+    void leaderOnAStockServerGetsTheCredentialsUnderItsContextRoot() throws Exception {
+        String url = "http://127.0.0.1:" + leader.getAddress().getPort() + "/a/mq";
+        leadership.update(false, Optional.of(new NodeAddresses("n1", "", url, true)));
+
+        RecordedHttpRequest there = forwardSignedIn();
+
+        assertThat(there.uri()).hasToString("/a/mq/api/v1/topics");
+        assertThat(there.headers()).containsKey("Authorization").doesNotContainKey("Mq-caller");
+    }
 }

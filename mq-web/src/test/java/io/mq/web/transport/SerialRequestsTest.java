@@ -37,4 +37,16 @@ class SerialRequestsTest {
 
         assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>())).isNotDone();
     }
+
+    @Test
+    void blockedWriteDoesNotDelayTheNextStep() {
+        CompletableFuture<Void> responding = new CompletableFuture<>();
+        var unused = requests.submit(() -> 1, workers::add, responding);
+        var unusedNext = requests.submit(() -> 2, workers::add, new CompletableFuture<>());
+        assertThat(workers).hasSize(1);
+
+        responding.complete(null);
+
+        assertThat(workers).hasSize(2);
+    }
 }
