@@ -140,6 +140,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>3</forkCount>
+          <!-- As in Payara. ThreadLocals needs it. -->
+          <argLine>@{argLine} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

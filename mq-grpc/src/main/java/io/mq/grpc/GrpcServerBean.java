@@ -2,7 +2,6 @@ package io.mq.grpc;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
-import io.mq.core.error.Deployment;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupReport;
 import io.mq.core.session.Sessions;
@@ -47,10 +46,6 @@ public class GrpcServerBean {
 
     @PostConstruct
     void start() {
-        Deployment.runOnOwnThread(this::listen);
-    }
-
-    private void listen() {
         try {
             server = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, tls);
         } catch (StartupException e) {
@@ -66,7 +61,7 @@ public class GrpcServerBean {
     @PreDestroy
     void stop() {
         if (server != null) {
-            Deployment.runOnOwnThread(server::close);
+            server.close();
         }
     }
 }

@@ -127,7 +127,7 @@ public final class RatisNode implements Closeable {
      *     use
      */
     public void start(UUID cluster) throws IOException {
-        RatisGlobals.disableExit();
+        RatisGlobals.initialize();
         requireFreePort();
         int stored = new LogFiles(disk).prepare(config.logs());
         RaftServer started = RaftServer.newBuilder()
@@ -311,7 +311,7 @@ public final class RatisNode implements Closeable {
         return current;
     }
 
-    /** Stops the Ratis server, except for the timers that {@link RatisGlobals#stopTimers} ends. */
+    /** Stops the Ratis server, except for the shared threads that {@link RatisGlobals#stopThreads} ends. */
     @Override
     public void close() throws IOException {
         Running current = running;

@@ -2,43 +2,96 @@ package io.mq.cluster.ratisfixes;
 
 import io.mq.core.error.Deployment;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Timer;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeoutTimer;
 
 /** Controls the static state of Ratis, which assumes that it owns the JVM. */
 public final class RatisGlobals {
 
-    private static boolean isExitDisabled;
+    /** Ratis sets this system property to false, which is also the default of its Netty. */
+    private static final String CACHE_PROPERTY = "org.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads";
+
+    private static final long STOP_SECONDS = 3;
+
+    private static boolean isInitialized;
 
     private RatisGlobals() {}
 
-    /** Makes Ratis throw an exception where it would exit the JVM. */
-    public static synchronized void disableExit() {
-        if (isExitDisabled) {
+    /** Makes Ratis throw where it would exit the JVM, and undoes what its static initializers do to the JVM. */
+    public static synchronized void initialize() {
+        if (isInitialized) {
             return;
         }
         // The first use of ExitUtils installs a default handler that exits on any thread's uncaught exception.
         Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(handler);
-        isExitDisabled = true;
+        if (System.getProperty(CACHE_PROPERTY) == null) {
+            var unused = new GrpcFactory(new Parameters());
+            System.clearProperty(CACHE_PROPERTY);
+        }
+        isInitialized = true;
     }
 
-    /** Ends the timer threads that outlive a Ratis server. No server can run in this class loader afterwards. */
-    public static void stopTimers() throws ReflectiveOperationException {
+    /** Ends the threads that outlive a Ratis server. No server can run in this class loader afterwards. */
+    public static void stopThreads() throws ReflectiveOperationException {
         if (Deployment.contains(TimeoutTimer.class)) {
+            stopSharedPools();
             timers().forEach(Timer::cancel);
         }
     }
 
-    /** Uses reflection, because Ratis has no method that stops its timers. */
+    /**
+     * Stops the pools of the gRPC inside Ratis. gRPC would stop some of them seconds later, when the server no longer
+     * loads this application's classes, and others never.
+     */
+    private static void stopSharedPools() throws ReflectiveOperationException {
+        for (ExecutorService pool : sharedPools()) {
+            if (pool instanceof EventLoopGroup loops) {
+                loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
+            } else {
+                pool.shutdownNow();
+            }
+        }
+    }
+
+    /** Returns the event loops first, because they hand work to the other pools while they close connections. */
+    static List<ExecutorService> sharedPools() throws ReflectiveOperationException {
+        Object holder = read(SharedResourceHolder.class, "holder", null);
+        List<ExecutorService> pools = new ArrayList<>();
+        synchronized (holder) {
+            for (Object instance : ((Map<?, ?>) read(SharedResourceHolder.class, "instances", holder)).values()) {
+                if (read(instance.getClass(), "payload", instance) instanceof ExecutorService pool) {
+                    pools.add(pool instanceof EventLoopGroup ? 0 : pools.size(), pool);
+                }
+            }
+            if (read(SharedResourceHolder.class, "destroyer", holder) instanceof ExecutorService destroyer) {
+                pools.add(destroyer);
+            }
+        }
+        return pools;
+    }
+
     static List<Timer> timers() throws ReflectiveOperationException {
-        Field field = TimeoutTimer.class.getDeclaredField("timers");
-        field.setAccessible(true);
-        List<?> suppliers = (List<?>) field.get(TimeoutTimer.getInstance());
+        List<?> suppliers = (List<?>) read(TimeoutTimer.class, "timers", TimeoutTimer.getInstance());
         return suppliers.stream().map(each -> (Timer) ((Supplier<?>) each).get()).toList();
+    }
+
+    /** Reads a private field, because neither Ratis nor gRPC has a method that stops these threads. */
+    private static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 }

@@ -1,7 +1,7 @@
 package io.mq.core.error;
 
+import java.net.http.HttpClient;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -20,18 +20,18 @@ public final class Deployment {
     }
 
     /**
-     * Runs a task on a new thread, waits for it even if interrupted, and throws what it throws. Netty and Derby leave
-     * thread-local values behind, which on a server's thread would keep an undeployed mq in memory.
+     * Closes an HTTP client's connections and ends its thread. The JDK does so once the client is unreachable, but the
+     * client's own thread can keep it reachable through this application's classes.
      */
-    public static void runOnOwnThread(Runnable task) {
+    public static void stop(HttpClient client) {
         try {
-            CompletableFuture.runAsync(task, run -> new Thread(run, "mq-deployment").start())
-                    .join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+            HttpClient.class.getMethod("shutdownNow").invoke(client);
+        } catch (ReflectiveOperationException e) {
+            // Before Java 21, only an interrupt ends the thread. The client's description ends with its number.
+            String name = client.toString().replaceFirst(".*\\((\\d+)\\)", "HttpClient-$1-SelectorManager");
+            Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().equals(name))
+                    .forEach(Thread::interrupt);
         }
     }
 

@@ -2,6 +2,7 @@ package io.mq.ejb.jwt;
 
 import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
+import io.mq.core.error.Deployment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,10 @@ final class KeySetRetriever implements ResourceRetriever {
 
     KeySetRetriever(Duration timeout) {
         this.timeout = timeout;
+    }
+
+    void close() {
+        Deployment.stop(http);
     }
 
     @Override

@@ -55,6 +55,8 @@ final class ProviderKeys implements Closeable {
         return created;
     });
 
+    private final KeySetRetriever retriever;
+
     /**
      * The callers waiting for a reload. Guarded by {@code this}. Invariant: if non-empty, a reload is scheduled or
      * running.
@@ -69,7 +71,8 @@ final class ProviderKeys implements Closeable {
     private ProviderKeys(URI uri, Duration timeout, Duration reloadInterval) throws MalformedURLException {
         this.uri = uri;
         this.reloadInterval = reloadInterval;
-        JWKSourceBuilder<SecurityContext> builder = JWKSourceBuilder.create(uri.toURL(), new KeySetRetriever(timeout));
+        this.retriever = new KeySetRetriever(timeout);
+        JWKSourceBuilder<SecurityContext> builder = JWKSourceBuilder.create(uri.toURL(), retriever);
         this.source = ((JWKSetBasedJWKSource<SecurityContext>) builder.refreshAheadCache(false)
                         .cache(CACHE_TIME.toMillis(), timeout.toMillis())
                         .rateLimited(reloadInterval.toMillis())
@@ -171,5 +174,6 @@ final class ProviderKeys implements Closeable {
     @Override
     public void close() {
         thread.shutdownNow();
+        retriever.close();
     }
 }

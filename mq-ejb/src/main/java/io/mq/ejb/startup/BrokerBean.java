@@ -114,7 +114,7 @@ public class BrokerBean {
             certificates = CertificateWatch.start(tls);
             singleSignOn = JwtUsers.from(configuration, containerUsers());
             metrics = new BrokerMetrics();
-            Deployment.runOnOwnThread(() -> broker = open(config, cluster));
+            broker = open(config, cluster);
             broker.status().addProblemSource(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
             if (!StartupReport.hasLauncher()) {
@@ -261,17 +261,18 @@ public class BrokerBean {
 
     @PreDestroy
     void stop() {
-        Deployment.runOnOwnThread(this::closeAll);
-    }
-
-    private void closeAll() {
         Stream.<AutoCloseable>of(broker, audit, node, certificates, singleSignOn.orElse(null))
                 .filter(Objects::nonNull)
                 .forEach(BrokerBean::close);
+        if (StartupReport.hasLauncher()) {
+            // The process is about to exit.
+            return;
+        }
         close(DerbyCheckpointStore::stopEngine);
         if (node != null) {
-            close(RatisGlobals::stopTimers);
+            close(RatisGlobals::stopThreads);
         }
+        ThreadLocals.removeValuesOf(Broker.class.getClassLoader());
     }
 
     /**

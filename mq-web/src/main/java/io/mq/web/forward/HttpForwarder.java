@@ -1,15 +1,15 @@
 package io.mq.web.forward;
 
-import java.util.HashMap;
-import io.mq.core.session.ForwardedCaller;
 import io.mq.core.broker.Router;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.SocketAddresses;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Deployment;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.session.ForwardedCaller;
 import io.mq.core.tls.NodeDialing;
 import io.mq.web.response.BodySource;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,6 +147,11 @@ public final class HttpForwarder {
         this.client = client(dialing, connectTimeout, executor);
         this.stockClient = dialing.isEmpty() ? client : client(Optional.empty(), connectTimeout, executor);
         leaderships.forEach(leadership -> leadership.onChange(this::cancelRequestsToFormerLeaders));
+    }
+
+    void close() {
+        Deployment.stop(client);
+        Deployment.stop(stockClient);
     }
 
     private static HttpClient client(Optional<NodeDialing> dialing, Duration connectTimeout, Executor executor) {

@@ -53,6 +53,7 @@ public class HttpForwarderBean {
 
     @PreDestroy
     void stop() {
+        requests.close();
         executor.shutdownNow();
     }
 }
