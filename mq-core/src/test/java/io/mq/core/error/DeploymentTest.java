@@ -22,7 +22,10 @@ class DeploymentTest {
 
         Deployment.stop(client);
 
-        await().until(() -> started.stream().noneMatch(Thread::isAlive));
-        Reference.reachabilityFence(client);
+        try {
+            await().until(() -> started.stream().noneMatch(Thread::isAlive));
+        } finally {
+            Reference.reachabilityFence(client);
+        }
     }
 }
