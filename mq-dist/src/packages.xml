@@ -53,6 +53,8 @@
   <target name="manual" depends="empty">
     <copy todir="${manual}">
       <fileset dir=".." includes="LICENSE README.md CHANGELOG.md SECURITY.md docs/"/>
+      <fileset dir=".." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/shop.* examples/*/package*.json"
+               excludes="**/node_modules/"/>
     </copy>
   </target>
 

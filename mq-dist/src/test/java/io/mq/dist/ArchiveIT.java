@@ -18,10 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the unpacked distribution archive. Also runs the Java client from the packaged Maven repository against the
- * archive's server.
- */
+/** Tests the unpacked distribution archive, and the contents of the other packages. */
 class ArchiveIT {
     @TempDir
     private static Path home;
@@ -85,26 +82,10 @@ class ArchiveIT {
     }
 
     @Test
-    void mavenProjectRunsWithThePackagedClientRepository() throws IOException {
-        shell.export("SHOP", Path.of("src/test/resources/shop").toAbsolutePath());
-        // The sample project needs other versions of a few libraries than mq's build does. Keep its local Maven
-        // repository in target/m2, so that later test runs need not download them again.
-        shell.export("M2", Path.of("target/m2").toAbsolutePath());
-        shell.export("MVN", System.getProperty("dist.maven"));
-        shell.export("DOWNLOADS", Path.of(System.getProperty("dist.downloads")).toUri());
-        shell.run("""
-                rm -rf "$M2/io/mq"
-                cp -R "$SHOP" shop; cd shop
-                "$JAVA_HOME/bin/jar" -xf "$DIST/mq-client-$VERSION-repository.zip"
-                MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" "$MVN" -B -Dmaven.repo.local="$M2" \\
-                    -Dmq="$VERSION" -Ddownloads="$DOWNLOADS" \\
-                    org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
-                """);
-
-        assertThat(shell.run("\"$JAVA_HOME/bin/java\" -cp 'shop/target/dependency/*' shop/Shop.java $GRPC"))
-                .isEqualTo("order 1\n");
+    void clientRepositoryHasSourcesAndJavadoc() throws IOException {
         assertThat(shell.run("""
-                for jar in shop/*-repository/io/mq/*/*/*-sources.jar shop/*-repository/io/mq/*/*/*-javadoc.jar; do
+                "$JAVA_HOME/bin/jar" -xf "$DIST/mq-client-$VERSION-repository.zip"
+                for jar in *-repository/io/mq/*/*/*-sources.jar *-repository/io/mq/*/*/*-javadoc.jar; do
                     "$JAVA_HOME/bin/jar" -tf "$jar"
                 done
                 """))

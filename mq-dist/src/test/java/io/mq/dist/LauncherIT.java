@@ -135,7 +135,8 @@ class LauncherIT {
                         call -> assertThat(call).endsWith("-Pslow -DskipUnitTests verify -q"));
         assertThat(home.resolve("apt"))
                 .content()
-                .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm -qq");
+                .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm")
+                .contains("protobuf-compiler-grpc libprotobuf-dev mypy python3-typeshed flake8 -qq");
         assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
     }
 

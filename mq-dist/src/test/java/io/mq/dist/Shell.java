@@ -37,11 +37,17 @@ final class Shell {
         }
 
         void awaitReady() throws IOException {
+            awaitOutput(" is ready after ");
+        }
+
+        /** Waits until the command prints the text, asserts that it still runs, and returns its output so far. */
+        String awaitOutput(String text) throws IOException {
             await().atMost(TIMEOUT)
-                    .until(() -> !process.isAlive() || Files.readString(output).contains(" is ready after "));
+                    .until(() -> !process.isAlive() || Files.readString(output).contains(text));
             assertThat(process.isAlive())
-                    .as("the node runs: %s", Files.readString(errors))
+                    .as("the command runs: %s%s", Files.readString(output), Files.readString(errors))
                     .isTrue();
+            return Files.readString(output);
         }
 
         @Override

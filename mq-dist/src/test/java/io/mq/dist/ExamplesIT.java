@@ -1,0 +1,170 @@
+package io.mq.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.dist.Shell.Job;
+import io.mq.testkit.process.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Builds the archive's examples against the packaged Maven repository, and runs them against the archive's server. */
+class ExamplesIT {
+    private static final String SPRING_BOOT_3 = "3.5.16";
+
+    /** Builds all projects in one Maven process. They do not inherit from it. */
+    private static final String AGGREGATOR = """
+            <project>
+              <modelVersion>4.0.0</modelVersion>
+              <groupId>com.example</groupId>
+              <artifactId>all</artifactId>
+              <version>1</version>
+              <packaging>pom</packaging>
+              <modules>
+                <module>java</module>
+                <module>jakarta-ee</module>
+                <module>spring-boot</module>
+                <module>spring-boot-3</module>
+              </modules>
+            </project>
+            """;
+
+    @TempDir
+    private static Path home;
+
+    private static Shell shell;
+    private static Job node;
+    private static int httpPort;
+
+    @BeforeAll
+    static void buildAndStart() throws IOException {
+        shell = new Shell(home);
+        shell.export("MQ", home.resolve("mq-" + Shell.VERSION));
+        shell.export(
+                "JAVA_TOOL_OPTIONS",
+                System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "")
+                        + " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC");
+        shell.run("""
+                tar -xzf "$DIST/mq-$VERSION.tar.gz"
+                cp -R "$MQ"/examples/* .
+                ln -s "$JAVA_HOME/bin/java" "$JAVA_HOME/bin/jar" bin
+                """);
+        linkDownloads();
+        build();
+
+        httpPort = Ports.free();
+        shell.export("SHOP_BROKER", "127.0.0.1:" + Ports.free());
+        node = shell.start("""
+                exec "$MQ/bin/mq" server --addr $SHOP_BROKER --http-addr 127.0.0.1:%d \\
+                    --deploy jakarta-ee/target/shop.war 2>&1
+                """.formatted(httpPort));
+        node.awaitReady();
+    }
+
+    /**
+     * Creates a local Maven repository that shares everything with the user's except {@code io.mq}. The examples can
+     * therefore neither use a cached snapshot of mq nor leave one behind.
+     */
+    private static void linkDownloads() throws IOException {
+        shell.export("DOWNLOADS", System.getProperty("dist.downloads"));
+        shell.run("""
+                mkdir -p m2/io
+                for path in "$DOWNLOADS"/* "$DOWNLOADS"/io/*; do
+                    group=${path#"$DOWNLOADS"/}
+                    case $group in io | io/mq) ;; *) ln -s "$path" "m2/$group" ;; esac
+                done
+                """);
+    }
+
+    private static void build() throws IOException {
+        Files.writeString(home.resolve("pom.xml"), AGGREGATOR);
+        shell.export("MVN", System.getProperty("dist.maven"));
+        shell.export("BOOT", SPRING_BOOT_3);
+        shell.run("""
+                cp -R spring-boot spring-boot-3
+                sed "s/<version>4[^<]*/<version>$BOOT/; s/starter-webmvc/starter-web/; s/shop-spring-boot/&-3/" \\
+                    spring-boot/pom.xml >spring-boot-3/pom.xml
+                jar -xf "$DIST/mq-client-$VERSION-repository.zip"
+                for pom in */pom.xml; do ln -s "../mq-client-$VERSION-repository" "${pom%/*}"; done
+                "$MVN" -B -q --strict-checksums -Dmaven.repo.local="$HOME/m2" package
+                """);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (node != null) {
+            node.close();
+        }
+        // JUnit would log a warning for each link that leaves its temporary directory.
+        shell.run("rm -rf m2 bin");
+    }
+
+    @Test
+    void fatJarPublishesAndConsumes() throws IOException {
+        assertPrintsItsOrdersAndCommits("java", "java -jar target/shop.jar");
+    }
+
+    @Test
+    void pythonPublishesAndConsumes() throws IOException {
+        assertPrintsItsOrdersAndCommits("python", """
+                protoc -I "$MQ/proto" --python_out=. --pyi_out=. --grpc_out=. \\
+                    --plugin=protoc-gen-grpc="$(command -v grpc_python_plugin)" mq.proto
+                /usr/bin/python3 shop.py
+                """);
+    }
+
+    @Test
+    void nodePublishesAndConsumes() throws IOException {
+        // npm's settings and cache are in the real home directory.
+        shell.export("USER_HOME", System.getProperty("user.home"));
+        assertPrintsItsOrdersAndCommits("node", """
+                cp "$MQ/proto/mq.proto" .
+                HOME=$USER_HOME npm ci --omit dev --ignore-scripts --no-audit --prefer-offline >&2
+                node shop.js
+                """);
+    }
+
+    private static void assertPrintsItsOrdersAndCommits(String example, String script) throws IOException {
+        String output = shell.run("cd " + example + "\n" + script);
+
+        assertThat(output).endsWith("received order 3\n");
+        assertThat(home.resolve(example).resolve("README.md")).content().contains("```\n" + output + "```");
+        assertThat(shell.run("curl -fsS http://127.0.0.1:%d/api/v1/groups/%s-billing".formatted(httpPort, example)))
+                .contains("\"lag\":0")
+                .doesNotContainPattern("\"lag\":[1-9]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"spring-boot, 4.", "spring-boot-3, " + SPRING_BOOT_3})
+    void springBootShipsAnOrderAndStopsCleanly(String example, String version) throws IOException {
+        int port = Ports.free();
+        try (Job shop = shell.start("exec java -jar %s/target/shop.jar --server.port=%d".formatted(example, port))) {
+            shop.awaitOutput("Started ShopApplication");
+            placeOrder(port, "/orders", "order for " + version);
+            shop.awaitOutput("shipped order for " + version);
+
+            shop.process().destroy();
+
+            assertThat(shop.end().output()).contains("(v" + version).doesNotContain(" ERROR ", "Exception");
+        }
+    }
+
+    @Test
+    void warShipsAnOrderOnAManagedThread() throws IOException {
+        placeOrder(httpPort, "/shop/orders", "order 1");
+
+        assertThat(node.awaitOutput("shipped order 1")).containsPattern("shipped order 1 on .*ManagedExecutorService");
+    }
+
+    private static void placeOrder(int port, String path, String order) throws IOException {
+        assertThat(shell.run("curl -sS -H 'Content-Type: text/plain' -d '%s' http://127.0.0.1:%d%s"
+                        .formatted(order, port, path)))
+                .isEqualTo("accepted\n");
+    }
+}
