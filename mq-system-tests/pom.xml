@@ -306,6 +306,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <!-- This order starts the longest classes early, so that neither JVM is idle for long at the end. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
             <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>

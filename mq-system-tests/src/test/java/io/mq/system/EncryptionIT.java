@@ -150,21 +150,14 @@ class EncryptionIT {
         ServerOptions plain = ServerOptions.in(directory.resolve("node"));
         ServerOptions options = plain.with(KEY_FILE, keyFile.toString());
         List<String> published = new ArrayList<>();
-        for (int runNumber = 0; runNumber < 2; runNumber++) {
-            try (ServerProcess server = ServerProcess.start(options);
-                    TestClient client = new TestClient(server.grpcAddress())) {
-                client.createTopic("secrets", 1);
-                for (int i = 0; i < 20; i++) {
-                    published.add(publish(client, published.size()));
-                }
-                assertThat(read(client, published.size())).isEqualTo(published);
-                if (runNumber == 0) {
-                    storeQueueMessages(client);
-                }
-                server.kill();
-            }
-            assertThat(filesWithMarker(options.dataDirectory())).isEmpty();
+        try (ServerProcess server = ServerProcess.start(options);
+                TestClient client = new TestClient(server.grpcAddress())) {
+            client.createTopic("secrets", 1);
+            publishMoreAndReadAll(client, published);
+            storeQueueMessages(client);
+            server.kill();
         }
+        assertThat(filesWithMarker(options.dataDirectory())).isEmpty();
 
         ServerProcess refused = ServerProcess.launch(plain);
         assertThat(refused.awaitExit(SOON)).contains(BAD_CONFIGURATION);
@@ -173,12 +166,20 @@ class EncryptionIT {
 
         try (ServerProcess server = ServerProcess.start(options);
                 TestClient client = new TestClient(server.grpcAddress())) {
-            assertThat(read(client, published.size())).isEqualTo(published);
+            publishMoreAndReadAll(client, published);
             assertJobsAreKept(client);
             server.terminate();
             assertThat(server.awaitExit(SOON)).contains(0);
         }
+        assertThat(filesWithMarker(options.dataDirectory())).isEmpty();
         assertFlippedBitIsReported(options, published.size());
+    }
+
+    private static void publishMoreAndReadAll(TestClient client, List<String> published) {
+        for (int i = 0; i < 20; i++) {
+            published.add(publish(client, published.size()));
+        }
+        assertThat(read(client, published.size())).isEqualTo(published);
     }
 
     /**

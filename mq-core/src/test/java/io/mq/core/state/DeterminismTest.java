@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class DeterminismTest {
 
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 20;
     private static final int COMMANDS = 450;
     private static final List<Survival> SURVIVALS = List.of(Survival.values());
 

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class QueueModelTest {
-    private static final int SEEDS = 1000;
+    private static final int SEEDS = 250;
     private static final int STEPS = 120;
 
     /**

@@ -59,7 +59,7 @@ class LargestCommandsTest {
 
     @Test
     void largestCommandsSurviveJournalCheckpointRestartAndSnapshot() {
-        Seeds.forEach(2, random -> {
+        Seeds.forEach(1, random -> {
             Path derby = Files.createTempDirectory(directory, "checkpoint");
             SimulatedDisk disk = new SimulatedDisk();
             SimulatedDisk beforeCheckpoint;

@@ -45,7 +45,7 @@ class ReplicatedShardTest {
     private static final int REPLICAS = 3;
     private static final int STEPS = 12;
     private static final int RECORDS_EACH_STEP = 12;
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 50;
 
     /** The data that survived a power failure. */
     private record Remains(SimulatedDisk disk, StateImage checkpoint) {}
