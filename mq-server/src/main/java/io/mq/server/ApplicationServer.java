@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -50,10 +49,6 @@ final class ApplicationServer {
             HTTP + "allow-payload-for-undefined-http-methods=true",
             HTTP + "trace-enabled=true",
             CONFIG + "cdi-service.enable-implicit-cdi=false");
-
-    /** Moves the OpenAPI document of the applications aside, because mq serves its own at /openapi. */
-    private static final List<String> SETTINGS_FOR_APPLICATIONS =
-            List.of(CONFIG + "microprofile-openapi-configuration.endpoint=server-openapi");
 
     private final PayaraMicroRuntime runtime;
     private final AdminCommandRunner commands;
@@ -93,6 +88,10 @@ final class ApplicationServer {
         micro.setPostBootHandler(runner::set);
         try {
             PayaraMicroRuntime runtime = micro.bootStrap();
+            if (!isMqAlone) {
+                // Move the applications' document aside, because mq serves /openapi. The setting needs a booted server.
+                runner.get().run("set-openapi-configuration", "--endpoint=server-openapi");
+            }
             return new ApplicationServer(runtime, runner.get());
         } catch (BootstrapException e) {
             throw new StartupFailedException(
@@ -125,8 +124,10 @@ final class ApplicationServer {
                 // Move Payara's metrics endpoint aside, because the application serves /metrics itself.
                 CONFIG + "microprofile-metrics-configuration.endpoint=server-metrics",
                 CONFIG + "phone-home-runtime-configuration.enabled=false");
-        Stream.concat(settings.stream(), (isMqAlone ? SETTINGS_FOR_MQ_ALONE : SETTINGS_FOR_APPLICATIONS).stream())
-                .forEach(setting -> commands.run("set", setting));
+        settings.forEach(setting -> commands.run("set", setting));
+        if (isMqAlone) {
+            SETTINGS_FOR_MQ_ALONE.forEach(setting -> commands.run("set", setting));
+        }
     }
 
     /** @throws StartupFailedException with mq's own error message, if it reported one */
