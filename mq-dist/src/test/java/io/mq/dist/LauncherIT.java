@@ -136,7 +136,7 @@ class LauncherIT {
         assertThat(home.resolve("apt"))
                 .content()
                 .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm")
-                .contains("protobuf-compiler-grpc libprotobuf-dev mypy python3-typeshed flake8 -qq");
+                .contains("protobuf-compiler-grpc libprotobuf-dev mypy flake8 -qq");
         assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
     }
 
