@@ -61,7 +61,9 @@ public final class DispatchFilter extends HttpFilter {
         AsyncContext context = request.startAsync();
         context.setTimeout(-1);
         // Do not dispatch to the client's path. Payara has already decoded it, and would parse it a second time.
-        boolean isUnknown = request.getHttpServletMapping().getMappingMatch() == MappingMatch.DEFAULT;
+        // The servlet path is the client's path for the default servlet and for the server's *.jsp mapping.
+        MappingMatch match = request.getHttpServletMapping().getMappingMatch();
+        boolean isUnknown = match == MappingMatch.DEFAULT || match == MappingMatch.EXTENSION;
         context.dispatch(isUnknown ? ErrorPage.PATH : request.getServletPath());
     }
 

@@ -186,6 +186,10 @@ public final class Exchange {
         return isClosed;
     }
 
+    boolean isConnected() {
+        return channel.isOpen() && !isClosed();
+    }
+
     void completeResponse() {
         synchronized (this) {
             isResponseComplete = true;

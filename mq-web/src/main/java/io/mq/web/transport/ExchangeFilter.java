@@ -101,7 +101,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private ExchangeFilter(
             Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
         this.transport = transport;
-        this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool());
+        this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool(), Integer.MAX_VALUE);
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
         this.delay = delay;

@@ -37,11 +37,12 @@ final class Exchanges {
     private final long headBytesMax;
     private final AtomicLong headBytes = new AtomicLong();
 
-    Exchanges(MemoryBudget memory, Executor workers) {
+    /** @param openMax the limit on open requests. Long polls leave half of it to publishes, acks and health checks. */
+    Exchanges(MemoryBudget memory, Executor workers, int openMax) {
         this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS));
         this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES));
         this.workers = workers;
-        this.longPollsMax = (int) (memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL);
+        this.longPollsMax = (int) Math.min(memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL, openMax / 2);
         this.longPolls = new Semaphore(longPollsMax);
         this.headBytesMax = memory.limits().heapBytes() / 16;
     }

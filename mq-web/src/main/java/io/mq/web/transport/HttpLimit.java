@@ -9,7 +9,7 @@ import java.util.Map;
 public enum HttpLimit {
     CONNECTIONS(
             "http-connections", "HTTP connections are open", "reuse or close connections, or raise the heap (-Xmx)"),
-    REQUESTS("http-requests", "HTTP requests are open", "try again later, or use gRPC"),
+    REQUESTS("http-open-requests", "HTTP requests are open", "try again later, or use gRPC"),
     LONG_POLLS(
             "http-long-polls",
             "REST requests wait for messages",

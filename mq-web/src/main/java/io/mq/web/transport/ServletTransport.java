@@ -54,9 +54,13 @@ public final class ServletTransport implements AutoCloseable {
     private final Exchanges exchanges;
     private final ScheduledExecutorService timer;
     private final long bodyBytesMax;
+    private final UploadWaits waits = new UploadWaits();
+
+    /** Separate from {@link #timer}, which closes connections and may therefore block until a reader is woken. */
+    private final ScheduledExecutorService waker = HttpThreads.everyTick(waits::wakeDisconnected);
 
     public ServletTransport(MemoryBudget memory, Configuration configuration) {
-        this.exchanges = new Exchanges(memory, workers);
+        this.exchanges = new Exchanges(memory, workers, REQUESTS_MAX);
         this.timer = HttpThreads.everyTick(exchanges::check);
         this.bodyBytesMax = Upload.bytesMax(configuration);
     }
@@ -126,8 +130,9 @@ public final class ServletTransport implements AutoCloseable {
         long remaining = declared < 0 && mayHaveUnsizedBody(request) ? Long.MAX_VALUE : Math.max(declared, 0);
         byte[] buffer = new byte[(int) Math.min(READ_BYTES, remaining)];
         try {
-            while (remaining > 0 && !upload.isAbandoned() && !exchange.isClosed()) {
-                upload.whenReadyForMore().join();
+            while (remaining > 0 && !upload.isAbandoned()) {
+                CompletableFuture<Void> ready = upload.whenReadyForMore();
+                waits.await(exchange, ready::get);
                 int count = receive(request.getInputStream(), buffer, remaining, exchange);
                 if (count < 0 && declared < 0) {
                     break;
@@ -150,10 +155,10 @@ public final class ServletTransport implements AutoCloseable {
                 || (!request.getProtocol().startsWith("HTTP/1") && request.getHeader("Upgrade") == null);
     }
 
-    private static int receive(InputStream in, byte[] buffer, long bytesMax, Exchange exchange) throws IOException {
+    private int receive(InputStream in, byte[] buffer, long bytesMax, Exchange exchange) throws IOException {
         exchange.setReceiving(true);
         try {
-            return in.read(buffer, 0, (int) Math.min(buffer.length, bytesMax));
+            return waits.await(exchange, () -> in.read(buffer, 0, (int) Math.min(buffer.length, bytesMax)));
         } finally {
             exchange.setReceiving(false);
         }
@@ -166,6 +171,8 @@ public final class ServletTransport implements AutoCloseable {
             timer.shutdown();
         }
         exchanges.abortAll();
+        waker.shutdown();
+        waits.wakeDisconnected();
         workers.shutdownNow();
         try {
             workers.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,0 +1,71 @@
+package io.mq.web.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.config.Configuration;
+import io.mq.core.memory.MemoryBudget;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests the parts of the transport that need no servlet container. */
+class ServletTransportTest {
+
+    private static final class Channel implements ClientChannel {
+
+        private boolean isOpen = true;
+
+        @Override
+        public boolean isOpen() {
+            return isOpen;
+        }
+
+        @Override
+        public void terminate() {
+            isOpen = false;
+        }
+    }
+
+    private final BrokerConfig config =
+            BrokerConfig.from(Configuration.read(Set.of(), key -> Optional.empty()), 1L << 30);
+    private final Exchanges exchanges = new Exchanges(new MemoryBudget(config.memory()), Runnable::run, 4);
+    private final Channel channel = new Channel();
+    private final Exchange exchange = exchanges.begin(channel);
+    private final UploadWaits waits = new UploadWaits();
+
+    @Test
+    void longPollsCannotTakeAllOpenRequests() {
+        exchanges.beginLongPoll();
+        exchanges.beginLongPoll();
+
+        assertThatThrownBy(exchanges::beginLongPoll).hasMessageContaining("'http-long-polls'");
+    }
+
+    @Test
+    void waitEndsWhenTheClientDisconnects() {
+        assertThatThrownBy(() -> waits.await(exchange, () -> {
+                    channel.terminate();
+                    waits.wakeDisconnected();
+                    return new CompletableFuture<>().get();
+                }))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void threadIsInterruptedOnlyWhileItWaitsForADisconnectedClient() throws IOException {
+        waits.await(exchange, () -> {
+            waits.wakeDisconnected();
+            assertThat(Thread.interrupted()).isFalse();
+            channel.terminate();
+            waits.wakeDisconnected();
+            return null;
+        });
+        waits.wakeDisconnected();
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+}
