@@ -20,6 +20,7 @@
   <modules>
     <module>proto</module>
     <module>mq-batch</module>
+    <module>mq-client-grpc</module>
     <module>mq-client</module>
     <module>mq-cli</module>
     <module>mq-core</module>
@@ -77,6 +78,8 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- Generated code refuses a runtime that is older than protoc, and the client's users may pin an older runtime. -->
+    <protoc.version>4.31.1</protoc.version>
     <!-- The newest version that has a Linux executable on Maven Central. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
   </properties>

@@ -135,6 +135,7 @@
   <target name="client" depends="empty">
     <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../pom.xml"/>
     <artifact id="mq-client"/>
+    <artifact id="mq-client-grpc" sources="src/main/resources" javadoc="false"/>
     <artifact id="mq-batch"/>
     <artifact id="mq-proto" module="proto" sources="target/generated-sources/protobuf" javadoc="false"/>
     <checksum algorithm="SHA-1" fileext=".sha1">

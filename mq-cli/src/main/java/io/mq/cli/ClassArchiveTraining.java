@@ -3,8 +3,8 @@ package io.mq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
+import io.mq.shaded.io.grpc.Server;
+import io.mq.shaded.io.grpc.netty.NettyServerBuilder;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Output;
 import io.mq.cli.shell.Shell;

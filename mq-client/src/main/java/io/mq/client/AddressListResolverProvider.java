@@ -5,7 +5,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.mq.client.internal.connection.AddressOrder;
 import io.mq.client.internal.connection.ServerAddress;
 import java.net.InetAddress;
@@ -24,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * A gRPC name resolver for targets of the form {@code mq:///host:port,host:port}. The servers are tried in the listed
- * order. This class is public only so that gRPC can load it through the service loader.
+ * order. The client passes this provider to its own channels, and does not register it with gRPC.
  */
 public final class AddressListResolverProvider extends NameResolverProvider {
 
@@ -35,6 +34,16 @@ public final class AddressListResolverProvider extends NameResolverProvider {
      * That must remain the DNS resolver, which has priority 5.
      */
     private static final int PRIORITY = 4;
+
+    private final AddressOrder order;
+
+    public AddressListResolverProvider() {
+        this(new AddressOrder());
+    }
+
+    AddressListResolverProvider(AddressOrder order) {
+        this.order = order;
+    }
 
     /** Returns the gRPC target string for these servers. */
     static String target(List<ServerAddress> addresses) {
@@ -77,10 +86,9 @@ public final class AddressListResolverProvider extends NameResolverProvider {
                         path.substring(path.indexOf('/') + 1).split(","))
                 .map(ServerAddress::parse)
                 .toList();
-        AddressOrder order = args.getArg(AddressOrder.KEY);
         return new AddressListResolver(
                 addresses,
-                order == null ? new AddressOrder() : order,
+                order,
                 args.getOffloadExecutor(),
                 args.getSynchronizationContext());
     }
@@ -114,14 +122,11 @@ public final class AddressListResolverProvider extends NameResolverProvider {
 
         @Override
         public void refresh() {
-            offload.execute(() -> {
-                StatusOr<List<EquivalentAddressGroup>> found = lookUp();
-                callbacks.execute(() -> listener.onResult(
-                        ResolutionResult.newBuilder().setAddressesOrError(found).build()));
-            });
+            offload.execute(this::lookUp);
         }
 
-        private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+        @SuppressWarnings("deprecation") // The application's gRPC may be too old for setAddressesOrError.
+        private void lookUp() {
             List<EquivalentAddressGroup> groups = new ArrayList<>();
             UnknownHostException unknown = null;
             for (ServerAddress address : order.of(addresses)) {
@@ -138,11 +143,15 @@ public final class AddressListResolverProvider extends NameResolverProvider {
                     unknown = e;
                 }
             }
-            return groups.isEmpty()
-                    ? StatusOr.fromStatus(Status.UNAVAILABLE
-                            .withDescription("none of these hosts can be resolved: " + addresses)
-                            .withCause(unknown))
-                    : StatusOr.fromValue(groups);
+            if (groups.isEmpty()) {
+                Status failure = Status.UNAVAILABLE
+                        .withDescription("none of these hosts can be resolved: " + addresses)
+                        .withCause(unknown);
+                callbacks.execute(() -> listener.onError(failure));
+            } else {
+                callbacks.execute(() -> listener.onResult(
+                        ResolutionResult.newBuilder().setAddresses(groups).build()));
+            }
         }
 
         @Override

@@ -17,7 +17,7 @@ import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
-import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import java.util.List;
 import java.util.OptionalInt;

@@ -16,7 +16,7 @@ import io.mq.client.internal.consumer.ReceiveBuffer;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Waiting;
 import io.mq.client.internal.tracing.Tracing;
-import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SoughtPartition;

@@ -1,5 +1,6 @@
 package io.mq.client;
 
+import com.google.protobuf.TextFormat;
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.Times;
 import java.time.Duration;
@@ -149,6 +150,7 @@ public final class GroupSettings {
 
     @Override
     public String toString() {
-        return "GroupSettings[" + proto.toString().strip().replaceAll("\n *", " ") + "]";
+        // A message's own toString() leaves a thread-local value, which would pin a WAR's class loader.
+        return "GroupSettings[" + TextFormat.printer().printToString(proto).strip().replaceAll("\n *", " ") + "]";
     }
 }

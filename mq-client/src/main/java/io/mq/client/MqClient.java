@@ -1,28 +1,32 @@
 package io.mq.client;
 
 import io.grpc.CallCredentials;
-import io.grpc.CallOptions;
+import io.mq.shaded.io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.NameResolverRegistry;
+import io.mq.shaded.io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.mq.client.internal.connection.AddressOrder;
 import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.client.internal.connection.Callbacks;
 import io.mq.client.internal.connection.Channels;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.CredentialsAdapter;
 import io.mq.client.internal.connection.LeaderWatch;
+import io.mq.client.internal.connection.ResolverAdapter;
 import io.mq.client.internal.connection.Routes;
 import io.mq.client.internal.connection.ServerAddress;
 import io.mq.client.internal.connection.TlsFiles;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.tracing.Tracing;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
+import io.mq.shaded.io.netty.channel.ChannelOption;
+import io.mq.shaded.io.netty.channel.WriteBufferWaterMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +35,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * The entry point of the Java client. It owns the connections to mq, and creates producers, consumers, workers and the
@@ -69,6 +75,12 @@ public final class MqClient implements AutoCloseable {
     /** How long to wait for a channel to shut down gracefully. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The number of name lookups and credential requests that may block at once: enough for one per server. */
+    private static final int LOOKUP_THREADS_MAX = 16;
+
+    /** A target whose first colon does not end a scheme, such as {@code mq:50051} or {@code [::1]:50051}. */
+    private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]*:\\d+|\\[.*");
+
     private final ManagedChannel channel;
     private final Channels channels;
     private final ClientLoop loop;
@@ -87,16 +99,29 @@ public final class MqClient implements AutoCloseable {
         tracing = builder.tracing == null ? Tracing.global() : builder.tracing;
         // Read the TLS files first, so that an invalid file fails before any thread is started.
         Optional<TlsFiles> tls = builder.tlsFiles();
-        ChannelCredentials security = tls.map(TlsFiles::credentials).orElse(builder.channelCredentials);
+        var security = CredentialsAdapter.forChannel(tls.map(TlsFiles::credentials).orElse(builder.channelCredentials));
         loop = ClientLoop.start();
         Callbacks callbacks = new Callbacks(builder.callbackExecutor, builder.executor, builder.threadFactory);
         Executor reloads = callbacks.pooled(1);
         tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::reload)));
         AddressOrder order = new AddressOrder();
-        channel = channel(builder.target, security, builder, loop, order);
-        CallOptions options = CallOptions.DEFAULT.withCallCredentials(builder.effectiveCallCredentials(callbacks));
+        // gRPC's default executor for lookups is global, and its threads outlive the client.
+        Executor lookups = callbacks.pooled(LOOKUP_THREADS_MAX);
+        Function<String, ManagedChannel> connector = target -> channel(
+                withResolver(NettyChannelBuilder.forTarget(target, security), target, order).offloadExecutor(lookups),
+                builder);
+        try {
+            channel = connector.apply(builder.target);
+        } catch (RuntimeException e) {
+            loop.stop();
+            callbacks.close();
+            throw e;
+        } finally {
+            ClientLoop.clearThreadLocals();
+        }
+        CallOptions options = builder.callOptions(callbacks);
         RandomGenerator random = RandomGenerator.of("SecureRandom");
-        channels = new Channels(address -> channel(target(List.of(address)), security, builder, loop, order));
+        channels = new Channels(address -> connector.apply(target(List.of(address))));
         Routes routes = new Routes(channel, channels, loop);
         connection = new Connection(
                 channel,
@@ -115,11 +140,21 @@ public final class MqClient implements AutoCloseable {
                 addresses.stream().map(ServerAddress::parse).toList());
     }
 
-    private static ManagedChannel channel(
-            String target, ChannelCredentials security, Builder builder, ClientLoop loop, AddressOrder order) {
-        return NettyChannelBuilder.forTarget(target, security)
-                .setNameResolverArg(AddressOrder.KEY, order)
-                .eventLoopGroup(loop.group())
+    /** Chooses the name resolver: the client's for address lists, gRPC's for DNS, or else the application's. */
+    @SuppressWarnings("deprecation") // The replacement for nameResolverFactory is a global registry.
+    private NettyChannelBuilder withResolver(NettyChannelBuilder netty, String target, AddressOrder order) {
+        String scheme = target.substring(0, Math.max(0, target.indexOf(':'))).toLowerCase(Locale.ROOT);
+        if (scheme.isEmpty() || scheme.equals("dns") || HOST_AND_PORT.matcher(target).matches()) {
+            return netty;
+        }
+        var resolvers = scheme.equals(AddressListResolverProvider.SCHEME)
+                ? new AddressListResolverProvider(order)
+                : NameResolverRegistry.getDefaultRegistry().asFactory();
+        return netty.nameResolverFactory(ResolverAdapter.of(resolvers, scheme, loop));
+    }
+
+    private ManagedChannel channel(NettyChannelBuilder netty, Builder builder) {
+        return netty.eventLoopGroup(loop.group())
                 .channelType(loop.socketType())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
@@ -226,6 +261,7 @@ public final class MqClient implements AutoCloseable {
         close(channel);
         loop.stop();
         connection.callbacks().close();
+        ClientLoop.clearThreadLocals();
     }
 
     /** Shuts the channel down gracefully, and forces the shutdown after a timeout. Idempotent. */
@@ -445,14 +481,20 @@ public final class MqClient implements AutoCloseable {
             return isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty();
         }
 
-        private CallCredentials effectiveCallCredentials(Callbacks callbacks) {
-            return authCredentials == null ? callCredentials : authCredentials.credentials(isPlainTextAllowed, callbacks.pooled(1));
+        private CallOptions callOptions(Callbacks callbacks) {
+            if (authCredentials != null) {
+                return CallOptions.DEFAULT.withCallCredentials(
+                        authCredentials.credentials(isPlainTextAllowed, callbacks.pooled(1)));
+            }
+            return CallOptions.DEFAULT.withCallCredentials(
+                    callCredentials == null ? null : CredentialsAdapter.forCalls(callCredentials));
         }
 
         /**
          * Builds the client, which does not connect until it is first used.
          *
-         * @throws IllegalArgumentException if a TLS file is unreadable or invalid
+         * @throws IllegalArgumentException if a TLS file is unreadable or invalid, or the target or the channel
+         *     credentials are not supported
          */
         public MqClient build() {
             return new MqClient(this);

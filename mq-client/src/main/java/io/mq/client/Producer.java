@@ -311,9 +311,10 @@ public final class Producer implements AutoCloseable {
         if (pipelines.isInCallback()) {
             // One of the producer's callbacks is calling this method. A flush waits for that callback, so blocking on
             // the flush here would deadlock.
-            var unused = allCompleted()
-                    .orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS)
-                    .whenComplete((done, timeout) -> shutDown(closed));
+            // orTimeout would start a JVM-wide thread, which would pin a WAR's class loader.
+            CompletableFuture<?> completed = allCompleted();
+            pipelines.cancelAfter(atMost, completed);
+            var unused = completed.whenComplete((done, timeout) -> shutDown(closed));
             return;
         }
         try {

@@ -1,14 +1,14 @@
 package io.mq.client;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
+import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
-import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.QueuedMessages;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.RedriveRequest.Action;

@@ -1,6 +1,5 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.NameResolver;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,9 +12,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Thread-safe.
  */
 public final class AddressOrder {
-
-    /** The key under which the channel passes this object to its name resolver. */
-    public static final NameResolver.Args.Key<AddressOrder> KEY = NameResolver.Args.Key.create("mq-address-order");
 
     private final AtomicInteger skipped = new AtomicInteger();
 

@@ -1,12 +1,12 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.CallCredentials;
-import io.grpc.CallCredentials.MetadataApplier;
-import io.grpc.CallCredentials.RequestInfo;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.SecurityLevel;
-import io.grpc.Status;
+import io.mq.shaded.io.grpc.CallCredentials;
+import io.mq.shaded.io.grpc.CallCredentials.MetadataApplier;
+import io.mq.shaded.io.grpc.CallCredentials.RequestInfo;
+import io.mq.shaded.io.grpc.Grpc;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.SecurityLevel;
+import io.mq.shaded.io.grpc.Status;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,18 @@
 package io.mq.client.internal.connection;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.mq.shaded.io.netty.channel.EventLoop;
+import io.mq.shaded.io.netty.channel.EventLoopGroup;
+import io.mq.shaded.io.netty.channel.IoHandlerFactory;
+import io.mq.shaded.io.netty.channel.SingleThreadIoEventLoop;
+import io.mq.shaded.io.netty.channel.epoll.Epoll;
+import io.mq.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.mq.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.mq.shaded.io.netty.channel.nio.NioIoHandler;
+import io.mq.shaded.io.netty.channel.socket.SocketChannel;
+import io.mq.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.mq.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.mq.shaded.io.netty.util.concurrent.FastThreadLocal;
+import io.mq.shaded.io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -25,21 +27,33 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClientLoop implements Executor {
 
-    private final EventLoopGroup group;
     private final EventLoop loop;
 
-    private ClientLoop(EventLoopGroup group) {
-        this.group = group;
-        this.loop = group.next();
+    private ClientLoop(EventLoop loop) {
+        this.loop = loop;
     }
 
     public static ClientLoop start() {
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new ClientLoop(new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("mq-client", true), io));
+        // A group of loops would report its termination on a global thread, which outlives the client.
+        EventLoop loop = new SingleThreadIoEventLoop(null, new DefaultThreadFactory("mq-client", true), io);
+        // Start the thread now, so that it inherits the class loader and container context of the client's creator.
+        loop.execute(() -> {});
+        return new ClientLoop(loop);
+    }
+
+    /**
+     * Removes what Netty has cached in the calling thread, unless that is an event loop. Call this after using gRPC on
+     * an application's thread: a container's threads outlive the application, and would pin its class loader.
+     */
+    public static void clearThreadLocals() {
+        if (!(Thread.currentThread() instanceof FastThreadLocalThread)) {
+            FastThreadLocal.removeAll();
+        }
     }
 
     public EventLoopGroup group() {
-        return group;
+        return loop;
     }
 
     public Class<? extends SocketChannel> socketType() {
@@ -93,6 +107,6 @@ public final class ClientLoop implements Executor {
     }
 
     public void stop() {
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

@@ -1,7 +1,7 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.CallOptions;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Waiting;
 import java.time.Duration;

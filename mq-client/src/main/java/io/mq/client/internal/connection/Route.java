@@ -1,7 +1,7 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.ConnectivityState;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.batch.Partitioner;
 import io.mq.proto.Leader;
 import java.util.ArrayList;

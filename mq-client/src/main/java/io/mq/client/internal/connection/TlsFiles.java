@@ -2,9 +2,9 @@ package io.mq.client.internal.connection;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
-import io.grpc.util.CertificateUtils;
+import io.mq.shaded.io.grpc.util.AdvancedTlsX509KeyManager;
+import io.mq.shaded.io.grpc.util.AdvancedTlsX509TrustManager;
+import io.mq.shaded.io.grpc.util.CertificateUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;

@@ -1,9 +1,9 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.ClientCall;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.io.grpc.stub.ClientCalls;
+import io.mq.shaded.io.grpc.stub.StreamObserver;
 import io.mq.client.internal.support.Errors;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,6 +41,7 @@ public final class Unary {
                 response.complete(value);
             }
         });
+        ClientLoop.clearThreadLocals();
         return connection.callbacks().expose(response);
     }
 }

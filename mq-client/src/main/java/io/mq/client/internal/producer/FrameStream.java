@@ -1,8 +1,8 @@
 package io.mq.client.internal.producer;
 
 import com.google.protobuf.CodedOutputStream;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
+import io.mq.shaded.io.grpc.Drainable;
+import io.mq.shaded.io.grpc.KnownLength;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

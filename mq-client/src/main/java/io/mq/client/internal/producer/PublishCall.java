@@ -1,8 +1,8 @@
 package io.mq.client.internal.producer;
 
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
+import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ReconnectingStream;

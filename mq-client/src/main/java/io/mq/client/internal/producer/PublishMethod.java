@@ -1,8 +1,8 @@
 package io.mq.client.internal.producer;
 
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.Marshaller;
-import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.io.grpc.MethodDescriptor.Marshaller;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishStreamResponse;
 import java.io.InputStream;
 

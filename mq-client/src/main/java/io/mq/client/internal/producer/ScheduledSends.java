@@ -13,7 +13,7 @@ import io.mq.client.internal.support.ProtoEnums;
 import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.tracing.SendSpan;
 import io.mq.proto.CancelScheduledRequest;
-import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 import java.util.OptionalInt;

@@ -4,6 +4,7 @@ import io.mq.client.MqException;
 import io.mq.client.ProducerConfig;
 import io.mq.client.internal.connection.Connection;
 import io.mq.proto.PublishStreamReady;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -155,6 +156,14 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     void shutDown(MqException why) {
         isClosed = true;
         pipelines.values().forEach(pipeline -> pipeline.shutDown(why));
+    }
+
+    /** Cancels the future unless it completes in time. Thread-safe. */
+    public void cancelAfter(Duration atMost, CompletableFuture<?> future) {
+        connection.loop().execute(() -> {
+            var timer = connection.loop().after(atMost, () -> future.cancel(false));
+            var unused = future.whenComplete((done, failure) -> timer.cancel());
+        });
     }
 
     /** Runs {@link #shutDown} on the event loop. Thread-safe. */

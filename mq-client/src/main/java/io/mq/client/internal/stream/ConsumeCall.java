@@ -1,9 +1,9 @@
 package io.mq.client.internal.stream;
 
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.connection.Connection;

@@ -1,6 +1,6 @@
 package io.mq.client.internal.stream;
 
-import io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;

@@ -2,12 +2,12 @@ package io.mq.client.internal.support;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
-import io.grpc.Metadata;
-import io.grpc.Status;
+import io.mq.shaded.com.google.rpc.ErrorInfo;
+import io.mq.shaded.com.google.rpc.RetryInfo;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.Status;
 import io.grpc.Status.Code;
-import io.grpc.protobuf.StatusProto;
+import io.mq.shaded.io.grpc.protobuf.StatusProto;
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.proto.Failed;
@@ -33,7 +33,7 @@ public final class Errors {
         String reason = MqException.NONE;
         Map<String, String> metadata = Map.of();
         Optional<Duration> retryAfter = Optional.empty();
-        com.google.rpc.Status details = StatusProto.fromStatusAndTrailers(status, trailers);
+        var details = StatusProto.fromStatusAndTrailers(status, trailers);
         try {
             for (Any detail : details.getDetailsList()) {
                 if (detail.is(ErrorInfo.class)) {
@@ -49,14 +49,19 @@ public final class Errors {
             metadata = Map.of("details", e.toString());
         }
         return new MqException(
-                status.getCode(),
+                code(status),
                 reason,
                 text(status),
-                isRetryable(status.getCode()),
-                isUnknown(status.getCode()),
+                isRetryable(code(status)),
+                isUnknown(code(status)),
                 retryAfter,
                 metadata,
                 status.getCause());
+    }
+
+    /** Converts the code of the relocated gRPC to the type that the public API uses. */
+    private static Code code(Status status) {
+        return Code.valueOf(status.getCode().name());
     }
 
     /**
@@ -65,12 +70,12 @@ public final class Errors {
      */
     private static String text(Status status) {
         String description = status.getDescription() == null ? "no details available" : status.getDescription();
-        String text = status.getCode() == Code.UNAVAILABLE && status.getCause() != null
+        String text = code(status) == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
         // Check the description as well as the code. A call that times out while waiting for a connection has the code
         // DEADLINE_EXCEEDED, and the connection error appears only in its description.
-        boolean isUnavailable = status.getCode() == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
+        boolean isUnavailable = code(status) == Code.UNAVAILABLE || description.contains("code=UNAVAILABLE");
         boolean isClosed = description.contains(CLOSED) || (isUnavailable && text.contains(RESET));
         return isClosed ? text + " (this can mean that the server requires TLS and the client uses plaintext)" : text;
     }
@@ -88,7 +93,7 @@ public final class Errors {
 
     public static MqException of(Failed failed) {
         return new MqException(
-                Status.fromCodeValue(failed.getCode()).getCode(),
+                code(Status.fromCodeValue(failed.getCode())),
                 failed.getReason(),
                 failed.getMessage(),
                 failed.getRetryable(),

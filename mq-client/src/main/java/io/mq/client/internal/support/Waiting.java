@@ -1,6 +1,6 @@
 package io.mq.client.internal.support;
 
-import io.grpc.Status;
+import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
