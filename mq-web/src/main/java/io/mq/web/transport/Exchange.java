@@ -34,6 +34,7 @@ public final class Exchange {
     private final CompletableFuture<Void> responding = new CompletableFuture<>();
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
+    private volatile Thread avoidedWorker;
 
     /** The response bytes that are queued for the socket. Guarded by {@code this}, as are the fields below. */
     private long unsentBytes;
@@ -60,7 +61,22 @@ public final class Exchange {
 
     /** The worker threads, on which all REST code runs. */
     public Executor executor() {
-        return all.executor();
+        return avoidedWorker == null ? all.executor() : this::executeOnOtherWorker;
+    }
+
+    /** Keeps the tasks of {@link #executor} off the given thread. */
+    void avoid(Thread worker) {
+        avoidedWorker = worker;
+    }
+
+    private void executeOnOtherWorker(Runnable task) {
+        all.executor().execute(() -> {
+            if (Thread.currentThread() == avoidedWorker) {
+                executeOnOtherWorker(task);
+            } else {
+                task.run();
+            }
+        });
     }
 
     /** Returns the error with which the request must be rejected, if any. The body of such a request is discarded. */

@@ -77,7 +77,11 @@ public final class ServletTransport implements AutoCloseable {
         if (exchanges.openCount() >= REQUESTS_MAX) {
             throw HttpLimit.REQUESTS.refusal(REQUESTS_MAX);
         }
-        request.setAttribute(Exchange.ATTRIBUTE, exchanges.begin(channelOf(request)));
+        Exchange exchange = exchanges.begin(channelOf(request));
+        // A pipelined request begins on the worker that completed the previous one. If the same thread completed this
+        // request too, Payara would assume that service() is still running, and would never finish the response.
+        exchange.avoid(Thread.currentThread());
+        request.setAttribute(Exchange.ATTRIBUTE, exchange);
     }
 
     private ClientChannel channelOf(HttpServletRequest request) {

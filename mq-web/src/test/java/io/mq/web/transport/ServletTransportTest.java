@@ -7,7 +7,9 @@ import io.mq.core.broker.BrokerConfig;
 import io.mq.core.config.Configuration;
 import io.mq.core.memory.MemoryBudget;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -32,10 +34,23 @@ class ServletTransportTest {
 
     private final BrokerConfig config =
             BrokerConfig.from(Configuration.read(Set.of(), key -> Optional.empty()), 1L << 30);
-    private final Exchanges exchanges = new Exchanges(new MemoryBudget(config.memory()), Runnable::run, 4);
+    private final Queue<Runnable> workers = new ArrayDeque<>();
+    private final Exchanges exchanges = new Exchanges(new MemoryBudget(config.memory()), workers::add, 4);
     private final Channel channel = new Channel();
     private final Exchange exchange = exchanges.begin(channel);
     private final UploadWaits waits = new UploadWaits();
+
+    @Test
+    void avoidedWorkerPassesTheTaskOn() {
+        exchange.avoid(Thread.currentThread());
+        CompletableFuture<Thread> runner = CompletableFuture.supplyAsync(Thread::currentThread, exchange.executor());
+
+        workers.remove().run();
+        Thread other = new Thread(workers.remove());
+        other.start();
+
+        assertThat(runner.join()).isSameAs(other);
+    }
 
     @Test
     void longPollsCannotTakeAllOpenRequests() {
