@@ -7,8 +7,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 
 /**
- * Removes an application's thread-local values from threads that outlive it. For example, Ratis sends replies on the
- * JDK's common pool, where Netty then leaves a value that keeps all of mq's classes in memory.
+ * Removes an application's thread-local values from threads that outlive it. For example, Netty leaves a value on the
+ * thread that deploys mq, which keeps all of mq's classes in memory.
  *
  * <p>The JDK has no API for this. Payara opens {@code java.lang} to reflection, and looks for such values in the same
  * way, but only logs them.
