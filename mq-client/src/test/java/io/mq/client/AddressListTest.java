@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.InsecureServerCredentials;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,11 +207,49 @@ class AddressListTest {
         assertThatIllegalArgumentException().isThrownBy(() -> MqClient.forAddresses(List.of(address)));
     }
 
-    /**
-     * An application may also use gRPC to call other services, so mq's name resolver must not take over their targets.
-     */
     @Test
-    void dnsRemainsDefaultGrpcResolver() {
-        assertThat(NameResolverRegistry.getDefaultRegistry().getDefaultScheme()).isEqualTo("dns");
+    void clientRegistersNoResolverWithGrpc() {
+        MqClient.forAddress("localhost", 50051).build().close();
+
+        assertThat(NameResolverRegistry.getDefaultRegistry().getProviderForScheme("mq")).isNull();
+    }
+
+    @Test
+    void targetCanUseAResolverThatTheApplicationRegistered() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MqClient.forTarget("shop:///mq").build())
+                .withMessageContaining("shop:///mq");
+        NameResolverProvider shop = new ShopResolverProvider();
+        NameResolverRegistry.getDefaultRegistry().register(shop);
+        try (FakeBroker found = FakeBroker.start(1);
+                MqClient client = MqClient.forTarget("shop:///" + found.address()).build()) {
+            client.producer(FakeBroker.TOPIC).send(Message.of("a")).join();
+
+            assertThat(found.stored(0)).containsExactly("a");
+        } finally {
+            NameResolverRegistry.getDefaultRegistry().deregister(shop);
+        }
+    }
+
+    private static final class ShopResolverProvider extends NameResolverProvider {
+        @Override
+        protected boolean isAvailable() {
+            return true;
+        }
+
+        @Override
+        protected int priority() {
+            return 0;
+        }
+
+        @Override
+        public String getDefaultScheme() {
+            return "shop";
+        }
+
+        @Override
+        public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+            return new AddressListResolverProvider().newNameResolver(URI.create("mq://" + target.getPath()), args);
+        }
     }
 }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallCredentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.ChoiceChannelCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -95,6 +99,34 @@ class CallCredentialsTest {
 
     private static void publish(Producer producer, String text) {
         producer.send(Message.of(text)).join();
+    }
+
+    @Test
+    void channelCredentialsCanOfferAChoiceAndCarryCallCredentials() {
+        ChannelCredentials unsupported = new ChannelCredentials() {
+            @Override
+            public ChannelCredentials withoutBearerTokens() {
+                return this;
+            }
+        };
+        CallCredentials describing = new CallCredentials() {
+            @Override
+            public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+                credentials(() -> request.getMethodDescriptor().getBareMethodName() + " " + request.getSecurityLevel())
+                        .applyRequestMetadata(request, executor, applier);
+            }
+        };
+        MqClient.Builder builder = MqClient.forTarget(server.address()).channelCredentials(unsupported);
+        assertThat(catchThrowableOfType(IllegalArgumentException.class, builder::build))
+                .hasMessageContaining("use io.grpc.TlsChannelCredentials");
+
+        builder.channelCredentials(CompositeChannelCredentials.create(
+                ChoiceChannelCredentials.create(unsupported, InsecureChannelCredentials.create()), describing));
+        try (MqClient client = builder.build()) {
+            publish(client.producer(TOPIC), "a");
+        }
+
+        assertThat(calls).contains("PublishStream PublishStream NONE");
     }
 
     @Test
