@@ -90,6 +90,19 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- The test broker's epoll. Without these entries, Netty's BOM would move it to the runtime scope. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>test</scope>
+    </dependency>
     <!-- Queues are tested against the real broker, in the tests' own process. -->
     <dependency>
       <groupId>io.mq</groupId>
@@ -157,6 +170,25 @@
             <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <!-- Lists the jars that an application gets, for ClientSizeIT. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runtime-classpath</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.opentelemetry</excludeGroupIds>
+              <outputFile>${project.build.directory}/runtime-classpath.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Checks that programs written for the released client still compile and run with this version. -->
       <plugin>

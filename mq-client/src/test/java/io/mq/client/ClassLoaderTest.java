@@ -38,7 +38,7 @@ class ClassLoaderTest extends WithRealBroker {
 
             WeakReference<ClassLoader> loader = deployAndUndeploy(container);
 
-            await().atMost(Duration.ofSeconds(30)).until(() -> {
+            await().pollInterval(Duration.ofMillis(500)).atMost(Duration.ofSeconds(30)).until(() -> {
                 System.gc();
                 return loader.refersTo(null);
             });

@@ -67,7 +67,6 @@ final class ListenerExecutor implements Executor {
                 }
             } catch (InterruptedException e) {
                 // A listener that ran in this thread can leave the flag set. Giving up would stall the partition.
-                continue;
             }
         }
         task.run();
