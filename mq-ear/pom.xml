@@ -69,6 +69,10 @@
             <artifactId>maven-ear-plugin</artifactId>
             <executions>
               <execution>
+                <id>default-generate-application-xml</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
                 <id>default-ear</id>
                 <phase>none</phase>
               </execution>

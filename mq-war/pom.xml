@@ -24,12 +24,6 @@
       <artifactId>mq-grpc</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <dependency>
-      <groupId>io.mq</groupId>
-      <artifactId>mq-web</artifactId>
-      <version>${project.version}</version>
-      <type>war</type>
-    </dependency>
   </dependencies>
 
   <build>
@@ -44,4 +38,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>overlay</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-web</artifactId>
+          <version>${project.version}</version>
+          <type>war</type>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- Turns the default profile off. The slow test tier builds no WARs, so Maven could not resolve mq-web. -->
+    <profile>
+      <id>slow</id>
+    </profile>
+  </profiles>
 </project>
