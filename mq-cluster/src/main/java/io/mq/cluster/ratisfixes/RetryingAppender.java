@@ -59,6 +59,12 @@ final class RetryingAppender extends GrpcLogAppender {
 
     private final ChunkedEntrySender chunks;
 
+    /** The highest commit index for which a client may be waiting at the follower. */
+    private volatile long commitAwaited;
+
+    /** The commit index at the time of the last request from which the follower can learn it. */
+    private volatile long commitSent;
+
     /**
      * The lowest index that this appender has sent. This field and those below are confined to the appender's thread.
      */
@@ -114,7 +120,12 @@ final class RetryingAppender extends GrpcLogAppender {
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean isHeartbeat)
             throws RaftLogIOException {
         chunks.rewindToPartialEntry();
+        long committed = getRaftLog().getLastCommittedIndex();
+        boolean isAppending = hasPendingDataRequests();
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
+        if (request != null && (request.getEntriesCount() > 0 || !isAppending)) {
+            commitSent = committed;
+        }
         if (request == null || request.getEntriesCount() == 0) {
             return request;
         }
@@ -153,6 +164,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     @Override
     public void notifyLogAppender() {
+        sendAwaitedCommit();
         if (hasWork()) {
             super.notifyLogAppender();
         }
@@ -192,13 +204,31 @@ final class RetryingAppender extends GrpcLogAppender {
         }
     }
 
-    /** Sends the commit index to the follower now. An unresponsive follower gets the index after it replies again. */
     private void notifyImmediately() {
-        boolean isResponsive = answeredMillisAgo() < RESPONSIVE_MILLIS;
-        // Send no heartbeat if an append is pending. The append carries the commit index anyway, and the follower
-        // ignores a heartbeat's commit index during an append.
-        if (isResponsive && !hasPendingDataRequests() && !hasAppendEntries()) {
+        commitAwaited = getRaftLog().getLastCommittedIndex();
+        sendAwaitedCommit();
+    }
+
+    /**
+     * Sends the commit index in a heartbeat, unless the next append will carry it. The follower ignores a heartbeat's
+     * commit index during an append, so this method runs again after each reply. Otherwise the slower of two followers
+     * would learn of a commit only from the next periodic heartbeat.
+     */
+    private void sendAwaitedCommit() {
+        if (commitAwaited > commitSent
+                && answeredMillisAgo() < RESPONSIVE_MILLIS
+                && !hasPendingDataRequests()
+                && !hasEntriesToSend()) {
             triggerHeartbeat();
+        }
+    }
+
+    private boolean hasEntriesToSend() {
+        try {
+            return hasAppendEntries();
+        } catch (IllegalStateException e) {
+            // The log is closed, which the appender's own thread handles.
+            return true;
         }
     }
 
